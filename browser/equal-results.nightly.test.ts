@@ -5,8 +5,8 @@
 import { join } from 'node:path';
 
 import { CATALOGUE } from '#grader/catalogue/catalogue';
+import { readKnownKills } from '#grader/mutants/known-kills';
 import { PROJECT_ROOT } from '#grader/root';
-import { readKnownKills } from '#grader/zoo/known-kills';
 import { describeInBrowser } from '#harness/report/testing/chromium';
 
 import { BothHosts } from './testing/both-hosts';

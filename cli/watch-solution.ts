@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 
 import { describeFileError, isFileError } from '#grader/file-error';
 import { canRedraw } from '#grader/output/terminal';
-import { runningCode } from '#grader/remembered/running-code';
+import { runningCode } from '#grader/result-cache/running-code';
 import { UsageError } from '#grader/usage-error';
 import { watchFiles } from '#server/system/watch-files';
 

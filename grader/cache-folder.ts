@@ -2,10 +2,10 @@ import { accessSync, constants, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 
-import { makeFolder } from '#kit/engines/make-folder';
 import { PROJECT_ROOT } from '#grader/root';
 import { discardFiles, makeTemporaryFolder, replaceFile } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
+import { makeFolder } from '#server/system/make-folder';
 
 let temporary: string | undefined;
 

@@ -2,7 +2,7 @@
  * The interface to the disk: an ordered key-value store with column families, atomic batches and snapshots. In the
  * simulation, the simulated disk implements it and adds latency, crashes and lost writes.
  *
- * Other implementations: `kit/engines/mem-engine` (memdown) and `kit/engines/level-engine` (LevelDB on disk). One
+ * Other implementations: `kit/engines/mem-engine` (memdown) and `server/leveldb/level-engine` (LevelDB on disk). One
  * conformance suite checks all of them against this contract.
  *
  * Column families are plain strings, as in requests. A family that is not in `COLUMN_FAMILIES` is rejected with

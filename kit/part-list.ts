@@ -1,5 +1,4 @@
 /** The parts that come with TypeKV. Read the list through `kit/parts.ts`. */
-import { TypeKVError } from './errors';
 import parts from './parts.json';
 
 /** A part of the course: the smallest unit of code that can be graded. */
@@ -57,12 +56,4 @@ export const LABS = distinct('lab');
 
 function distinct(field: 'folder' | 'lab'): readonly string[] {
   return Object.freeze([...new Set(PARTS.map((part) => part[field]))]);
-}
-
-/**
- * A name of version 0.4.0, which the package does not export.
- * @throws TypeKVError unless `labs` is empty, because the lists above never change
- */
-export function setOwnLabs(labs: readonly Pick<Part, 'name' | 'title'>[]): void {
-  if (labs.length > 0) throw new TypeKVError('InvalidArgument', 'List your own labs in the course file, under labs.');
 }

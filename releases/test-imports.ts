@@ -46,7 +46,7 @@ export const CHANGED_MODULES: ReadonlyMap<string, Adapter> = new Map<string, Ada
   ['#grader/suites/production/sql-tables', renamed('Notes', 'NoteRows')],
   ['#harness/checkers/snapshot-isolation/explain/anomaly', moved('#harness/verdict/anomaly')],
   ['#harness/checkers/store/region-map', renamed('RegionMap', 'CommittedRegionMap')],
-  ['#harness/report/html/escape', moved('#harness/story/html/escape')],
+  ['#harness/report/html/escape', moved('#harness/report/story/html/escape')],
   ['#harness/scenario/code-source', moved('#harness/simulation/code-source')],
   ['#harness/scenario/property', moved('#harness/verdict/property')],
   ['#harness/scenario/raft/describe-ready', moved('#harness/trace/describe-ready')],

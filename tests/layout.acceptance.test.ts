@@ -64,7 +64,7 @@ test('only `needing` skips a test for a missing program, so that CI fails instea
     'harness/checkers/linearizability/published-histories.test.ts',
     'harness/testing/missing-programs.ts',
     // It needs Linux.
-    'kit/engines/make-folder.test.ts',
+    'server/system/make-folder.test.ts',
     // It needs root.
     'tests/cli/elsewhere.product.test.ts',
   ]);

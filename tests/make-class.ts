@@ -10,12 +10,13 @@ import { join } from 'node:path';
 
 import { type Zippable, zipSync } from 'fflate';
 
-import { cheats, writeSolution } from './grader/cheat-solution';
+import { injectMutant } from '#grader/mutants/inject-mutant';
+import { findMutants } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
-import { injectMutant } from '#grader/zoo/inject-mutant';
-import { findMutants } from '#grader/zoo/mutants';
 import { decodeText } from '#kit/decode-text';
-import { makeFolder } from '#kit/engines/make-folder';
+import { makeFolder } from '#server/system/make-folder';
+
+import { cheats, writeSolution } from './grader/cheat-solution';
 
 /** Writes a solution into an empty folder. */
 type MakeSolution = (folder: string, n: number) => void;

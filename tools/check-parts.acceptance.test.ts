@@ -21,7 +21,7 @@ test('a part of which nothing exists lacks everything, and each finding says wha
     'lab0x: grader/suites/lab0x/tests.ts is missing: export the list "tests" from it',
     'lab0x: docs/lab0x.md is missing: write the page of the part',
     'lab0x: docs/cheatsheets/lab0x.md is missing: write the cheat sheet of the part',
-    'lab0x: grader/zoo/lab0x/ has no mutant: add one with npx typekv zoo --import --bug NAME, ' +
+    'lab0x: grader/mutants/lab0x/ has no mutant: add one with npx typekv zoo --import --bug NAME, ' +
       'then run npx typekv zoo lab0x --update',
   ]);
 });

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import type { Finding } from '#cli/checkout';
 import { NAVIGATION, cheatSheetFile } from '#cli/docs/navigation';
 import { loadSuite, suiteFile } from '#cli/parts/load-suite';
+import { readMutantsFolder } from '#grader/mutants/mutants-file';
 import { slug } from '#grader/next/slug';
 import { PROJECT_ROOT } from '#grader/root';
-import { readMutantsFolder } from '#grader/zoo/mutants-file';
 import { decodeText } from '#kit/decode-text';
 import { type Part, countedAs, pageFile } from '#kit/parts';
 import { treeFiles } from '#server/system/list-files';
@@ -147,11 +147,11 @@ function checkPage({ name, folder, page, title }: Part): Finding[] {
 }
 
 function checkMutants({ name, folder }: Part): Finding[] {
-  const mutants = readMutantsFolder(join(PROJECT_ROOT, 'grader', 'zoo', folder));
+  const mutants = readMutantsFolder(join(PROJECT_ROOT, 'grader', 'mutants', folder));
   const kill = `run npx typekv zoo ${folder} --update`;
   if (mutants.length === 0) {
     const action = `add one with npx typekv zoo --import --bug NAME, then ${kill}`;
-    return [{ where: name, problem: `grader/zoo/${folder}/ has no mutant`, action }];
+    return [{ where: name, problem: `grader/mutants/${folder}/ has no mutant`, action }];
   }
   return mutants
     .filter((mutant) => mutant.kill === undefined)

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 
 import type { Finding } from '#cli/checkout';
 import { DOCUMENTS } from '#cli/docs/navigation';
+import { findMutants } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
-import { findMutants } from '#grader/zoo/mutants';
 import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
 

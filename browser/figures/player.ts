@@ -1,7 +1,7 @@
 /** The program of a page with figures. It turns each of them into a story that the reader steps through. */
-import { type Figure, playsByItself } from '#harness/story/figure';
-import { renderQuestion, renderReply, renderSentences } from '#harness/story/html/render-figure';
-import { renderScene } from '#harness/story/html/render-story';
+import { type Figure, playsByItself } from '#harness/report/story/figure';
+import { renderQuestion, renderReply, renderSentences } from '#harness/report/story/html/render-figure';
+import { renderScene } from '#harness/report/story/html/render-story';
 
 /** How long a figure that plays by itself shows each step. */
 const STEP_MS = 4000;

@@ -1,5 +1,5 @@
-import { FONTS } from '#harness/look/tokens';
 import type { Layout } from '#harness/report/html/layout';
+import { FONTS } from '#harness/theme/tokens';
 
 import type { Palette } from './palette';
 import type { View } from './view';

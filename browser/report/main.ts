@@ -1,5 +1,5 @@
-import { THEME_EVENT } from '#harness/look/theme';
 import { DATA_ID, type FailureReport } from '#harness/report/report-data';
+import { THEME_EVENT } from '#harness/theme/theme';
 
 import { enableTabs, onStoryEvent } from './controls';
 import { byId } from './element';

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
+import { injectMutant } from '#grader/mutants/inject-mutant';
+import { readKnownKills } from '#grader/mutants/known-kills';
+import { findMutants } from '#grader/mutants/mutants';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { runTests } from '#grader/run/run-tests';
-import { injectMutant } from '#grader/zoo/inject-mutant';
-import { readKnownKills } from '#grader/zoo/known-kills';
-import { findMutants } from '#grader/zoo/mutants';
 import { PART_FOLDERS } from '#kit/parts';
 
 import { type BrowserGrader, startBrowserGrader } from './browser-grader';

@@ -2,27 +2,27 @@ import { dirname, join, resolve } from 'node:path';
 
 import type { Command } from 'commander';
 
-import { renderDebugger } from '#cli/debug/html/page';
-import { loadPrograms } from '#cli/debug/programs';
-import { isWriteError, reasonOf } from '#grader/file-error';
-import { type Selection, select } from '#grader/run/plan/plan';
-import { readReplay } from '#grader/run/plan/replay-file';
-import { UsageError } from '#grader/usage-error';
-import { makeFolder } from '#kit/engines/make-folder';
 import { courseFor } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import { debuggedRun } from '#cli/debug/debugged-run';
 import { withFailingRun } from '#cli/debug/failing-run';
-import { withFreeRun } from '#cli/debug/with-free-run';
+import { renderDebugger } from '#cli/debug/html/page';
 import { openInBrowser } from '#cli/debug/open-in-browser';
+import { loadPrograms } from '#cli/debug/programs';
+import { withFreeRun } from '#cli/debug/with-free-run';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { seedRule } from '#cli/grade/seed-rule';
 import { withTestFile } from '#cli/grade/test-file';
+import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { assumeOption, courseOption, fileOption, integer, positiveInteger, solutionOption } from '#cli/options';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
+import { isWriteError, reasonOf } from '#grader/file-error';
+import { type Selection, select } from '#grader/run/plan/plan';
+import { readReplay } from '#grader/run/plan/replay-file';
+import { UsageError } from '#grader/usage-error';
 import { overwriteFile } from '#server/system/files';
+import { makeFolder } from '#server/system/make-folder';
 import { withSlashes } from '#server/system/paths';
 
 interface DebugFlags {

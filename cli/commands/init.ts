@@ -6,8 +6,8 @@ import type { Command } from 'commander';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
-import { installPackages, packageManagerOf } from '#cli/package-manager';
 import { stubTexts } from '#cli/pack/stub-texts';
+import { installPackages, packageManagerOf } from '#cli/package-manager';
 import { printOwnLabs } from '#cli/parts/print-own-labs';
 import { print, printError } from '#cli/print';
 import { contentsOf, saveContents } from '#cli/project/edition-contents';
@@ -24,9 +24,9 @@ import { findSolution } from '#grader/run/plan/solution';
 import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
 import { findHelpers } from '#harness/workers/loader/helper-files';
-import { makeFolder } from '#kit/engines/make-folder';
 import { copyFiles, discardFiles, overwriteFile } from '#server/system/files';
 import { isForeign, listNames } from '#server/system/list-files';
+import { makeFolder } from '#server/system/make-folder';
 
 interface InitFlags {
   readonly from?: string;

@@ -1,18 +1,6 @@
-import { EDITION } from '#grader/catalogue/course';
-import { describeOmissions } from '#grader/run/explain/omissions';
-import { quantity } from '#kit/quantity';
 import type { Command } from 'commander';
 
 import { type MadeFolders, courseFor, fromCheckout, fromTeach, requireCheckout, requireTeach } from '#cli/checkout';
-import { UsageError } from '#grader/usage-error';
-import { runningCode } from '#grader/remembered/running-code';
-import { applyGates } from '#grader/run/gates';
-import { type Selection, select } from '#grader/run/plan/plan';
-import type { Coverage, GradeResults, TestResult } from '#grader/run/results';
-import { type Solution, findSolution, foldersFor } from '#grader/run/plan/solution';
-import { printResults } from '#grader/output/print-results';
-import { styleFor } from '#grader/output/terminal';
-import { checkWritable, writeResults } from '#grader/output/write-results';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
@@ -26,12 +14,24 @@ import {
   workersOption,
 } from '#cli/options';
 import { print, printError } from '#cli/print';
-import { warnAboutEncodings } from '#cli/warn-about-encodings';
+import { showProgress } from '#cli/progress/progress';
 import { planRound } from '#cli/soak/plan-round';
 import { LocalRounds, type Rounds } from '#cli/soak/rounds';
-import { showProgress } from '#cli/progress/progress';
+import { warnAboutEncodings } from '#cli/warn-about-encodings';
+import { EDITION } from '#grader/catalogue/course';
+import { printResults } from '#grader/output/print-results';
+import { styleFor } from '#grader/output/terminal';
+import { checkWritable, writeResults } from '#grader/output/write-results';
+import { runningCode } from '#grader/result-cache/running-code';
+import { describeOmissions } from '#grader/run/explain/omissions';
+import { applyGates } from '#grader/run/gates';
+import { type Selection, select } from '#grader/run/plan/plan';
+import { type Solution, findSolution, foldersFor } from '#grader/run/plan/solution';
+import type { Coverage, GradeResults, TestResult } from '#grader/run/results';
+import { UsageError } from '#grader/usage-error';
 import { VERSION } from '#grader/version';
 import type { PartFolders } from '#grader/worker/task';
+import { quantity } from '#kit/quantity';
 import { visibleText } from '#kit/visible-text';
 
 interface SoakFlags {

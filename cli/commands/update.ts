@@ -12,6 +12,7 @@ import { type OptionRules, always } from '#cli/option-rules';
 import { installPackages, packageManagerOf, runInstall } from '#cli/package-manager';
 import { printOwnLabs } from '#cli/parts/print-own-labs';
 import { print, printError, printUnwrapped } from '#cli/print';
+import { hideProgress, showInTerminal } from '#cli/progress/progress';
 import { contentsOf, contentsOfProject, describeLosses, saveContents } from '#cli/project/edition-contents';
 import { chooseGuidance, saveGuidance } from '#cli/project/guidance';
 import { type FileVersions, mergeFile } from '#cli/project/merge/merge-file';
@@ -35,14 +36,13 @@ import {
   stepsAfterUpdate,
   summary,
 } from '#cli/project/update-messages';
-import { hideProgress, showInTerminal } from '#cli/progress/progress';
 import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { pendingInstall } from '#harness/typescript/pending-install';
-import { makeFolder } from '#kit/engines/make-folder';
 import { copyFiles, discardFiles, makeTemporaryFolder, overwriteFile, rewriteFile } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
+import { makeFolder } from '#server/system/make-folder';
 
 interface UpdateFlags {
   readonly guided?: boolean;

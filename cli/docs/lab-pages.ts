@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { EDITION } from '#grader/catalogue/course';
 import { EXTRA_TESTS_FOLDER } from '#grader/catalogue/tests-of-edition';
 import { PROJECT_ROOT } from '#grader/root';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 import { decodeText } from '#kit/decode-text';
 import { TYPEKV_FOLDERS, TYPEKV_PARTS, lessonFiles } from '#kit/parts';
 

@@ -18,7 +18,7 @@ export function cheatSheetFile(folder: string): string {
 
 const FOR_CONTRIBUTORS = [
   'CONTRIBUTING.md',
-  'grader/zoo/README.md',
+  'grader/mutants/README.md',
   'grader/suites/README.md',
   'tools/stubs/README.md',
   'tools/site/README.md',

@@ -1,6 +1,6 @@
-import { topBar } from '#harness/look/frame';
-import { FAVICON } from '#harness/look/logo';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
+import { topBar } from '#harness/theme/frame';
+import { FAVICON } from '#harness/theme/logo';
 import { TYPEKV_PARTS, lessonFiles } from '#kit/parts';
 
 import { outputPath, relativeAddress } from './output-path';

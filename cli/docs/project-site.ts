@@ -11,7 +11,7 @@ import { EDITION } from '#grader/catalogue/course';
 import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 import type { HelpLevel } from '#harness/report/report-data';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 import { decodeText, tryDecode } from '#kit/decode-text';
 
 import { withReference } from './edition-page';

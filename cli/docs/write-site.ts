@@ -2,8 +2,8 @@ import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:
 import { dirname, join, resolve } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
-import { makeFolder } from '#kit/engines/make-folder';
 import { overwriteFile, removeIfEmpty, removeIfExists } from '#server/system/files';
+import { makeFolder } from '#server/system/make-folder';
 
 /** Lists the written files, so that the next build can remove outdated pages and nothing else. */
 export const MANIFEST = 'typekv-site.json';

@@ -20,9 +20,9 @@ import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
 import { findHelpers } from '#harness/workers/loader/helper-files';
-import { makeFolder } from '#kit/engines/make-folder';
 import { removeFolder } from '#server/system/files';
 import { treeFiles } from '#server/system/list-files';
+import { makeFolder } from '#server/system/make-folder';
 
 import type { ExamFlags } from './exam-flags';
 

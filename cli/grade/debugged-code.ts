@@ -1,7 +1,7 @@
 /** Compiles a solution for a JavaScript debugger. The code does the same as in a worker. */
 import type { ImportDeclaration } from '@swc/core';
 
-import { type SolutionCall, withStatementAtStart } from '#grader/contracts/solution-calls';
+import { type SolutionCall, withStatementAtStart } from '#grader/diagnosis/contracts/solution-calls';
 import { PROBE, ThrowProbe, type ThrowStop, withThrowProbe } from '#grader/worker/throw-probe';
 import { loadCompiler } from '#harness/typescript/load-compiler';
 import {

@@ -1,12 +1,12 @@
-import { FailedSeeds } from '#grader/remembered/failed-seeds';
-import { RememberedResults, isContinuousIntegration } from '#grader/remembered/remembered-results';
-import type { PartHashes } from '#grader/remembered/test-inputs';
+import type { ResultFiles } from '#grader/output/write-results';
+import { FailedSeeds } from '#grader/result-cache/failed-seeds';
+import { RememberedResults, isContinuousIntegration } from '#grader/result-cache/remembered-results';
+import type { PartHashes } from '#grader/result-cache/test-inputs';
 import { type GradeOptions, choosesRuns } from '#grader/run/plan/grade-options';
 import type { PlannedTest, Selection, SelectOptions } from '#grader/run/plan/plan';
-import type { GradeResults, TestResult } from '#grader/run/results';
 import type { Solution } from '#grader/run/plan/solution';
+import type { GradeResults, TestResult } from '#grader/run/results';
 import type { TypeCheck } from '#grader/run/type-check';
-import type { ResultFiles } from '#grader/output/write-results';
 import type { PartFolders } from '#grader/worker/task';
 import type { Part } from '#kit/parts';
 

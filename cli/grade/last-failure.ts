@@ -3,9 +3,9 @@ import { resolve } from 'node:path';
 
 import type { Course } from '#grader/catalogue/course';
 import { reasonsOf } from '#grader/output/failure-reasons';
-import { partState } from '#grader/remembered/files-state';
-import { SolutionCache } from '#grader/remembered/solution-cache';
-import type { PartHashes } from '#grader/remembered/test-inputs';
+import { partState } from '#grader/result-cache/files-state';
+import { SolutionCache } from '#grader/result-cache/solution-cache';
+import type { PartHashes } from '#grader/result-cache/test-inputs';
 import { commandFor } from '#grader/run/explain/replay-command';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import { type Solution, foldersFor } from '#grader/run/plan/solution';

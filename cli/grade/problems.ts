@@ -3,15 +3,15 @@ import { existsSync } from 'node:fs';
 import { basename, relative, resolve, sep } from 'node:path';
 
 import type { Course } from '#grader/catalogue/course';
+import type { Slip } from '#grader/diagnosis/javascript-slips/slip';
 import { findStub } from '#grader/next/find-stub';
 import { type Explanation, resultFacts } from '#grader/output/failure-facts';
 import type { Solution } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
-import type { Slip } from '#grader/slips/slip';
 import { UsageError } from '#grader/usage-error';
 import type { PartFolders } from '#grader/worker/task';
-import type { HelpLevel } from '#harness/report/report-data';
 import { failureView } from '#harness/report/failure-view';
+import type { HelpLevel } from '#harness/report/report-data';
 import { showPath } from '#harness/workers/loader/show-path';
 import { visibleText } from '#kit/visible-text';
 import { realPath } from '#server/system/files';

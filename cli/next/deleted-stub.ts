@@ -4,6 +4,9 @@ import { dirname, join } from 'node:path';
 
 import * as ts from 'typescript';
 
+import type { Stubs } from '#cli/pack/stub-texts';
+import { IMPORTS, type Piece, identifiersIn, piecesOf } from '#cli/project/merge/pieces';
+import { bytesToSave } from '#cli/project/own-text';
 import { readUserText } from '#grader/user-text';
 import type { PartFolders } from '#grader/worker/task';
 import type { Cause } from '#harness/verdict/cause';
@@ -11,11 +14,8 @@ import { findFile } from '#harness/workers/loader/find-file';
 import { sourceText } from '#harness/workers/loader/helper-files';
 import { showPath } from '#harness/workers/loader/show-path';
 import { decodeText } from '#kit/decode-text';
-import { makeFolder } from '#kit/engines/make-folder';
 import { rewriteFile } from '#server/system/files';
-import type { Stubs } from '#cli/pack/stub-texts';
-import { IMPORTS, type Piece, identifiersIn, piecesOf } from '#cli/project/merge/pieces';
-import { bytesToSave } from '#cli/project/own-text';
+import { makeFolder } from '#server/system/make-folder';
 
 import { isMissedName } from './missed-name';
 

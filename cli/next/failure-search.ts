@@ -6,8 +6,8 @@
  */
 import type { CoursePart } from '#grader/catalogue/course-part';
 import { kindOf, reasonsOf } from '#grader/output/failure-reasons';
-import { FailedSeeds } from '#grader/remembered/failed-seeds';
-import { RememberedResults } from '#grader/remembered/remembered-results';
+import { FailedSeeds } from '#grader/result-cache/failed-seeds';
+import { RememberedResults } from '#grader/result-cache/remembered-results';
 import { testResult } from '#grader/run/collect';
 import { type PlannedRun, confirmFailure, isExplainable } from '#grader/run/explain/confirm';
 import { mayComeBefore } from '#grader/run/explain/order-of-work';

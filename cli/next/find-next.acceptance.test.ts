@@ -1,6 +1,6 @@
 /** Goal: `next` shows a shrunk failure. Method: let it remember two failures, and then ask for the second one. */
 import { EDITION } from '#grader/catalogue/course';
-import { RememberedResults } from '#grader/remembered/remembered-results';
+import { RememberedResults } from '#grader/result-cache/remembered-results';
 import type { GradePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';

@@ -1,21 +1,21 @@
+import { showInTerminal } from '#cli/progress/progress';
 import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
-import { guesser } from '#grader/guess/guesser';
+import { guesser } from '#grader/diagnosis/fault-localization/guesser';
 import type { Explanation } from '#grader/output/failure-facts';
 import { reportData } from '#grader/output/report-data';
 import { explanationOf } from '#grader/output/write-report';
-import { RememberedResults } from '#grader/remembered/remembered-results';
-import type { PartHashes } from '#grader/remembered/test-inputs';
+import { RememberedResults } from '#grader/result-cache/remembered-results';
+import type { PartHashes } from '#grader/result-cache/test-inputs';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
 import { optional } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import type { PlannedTest } from '#grader/run/plan/plan';
+import { type Solution, foldersFor } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
-import { type Solution, foldersFor } from '#grader/run/plan/solution';
 import type { Part } from '#kit/parts';
-import { showInTerminal } from '#cli/progress/progress';
 
 import { FailureSearch } from './failure-search';
 import { tasksOfCourse } from './tasks';

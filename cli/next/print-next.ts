@@ -1,9 +1,8 @@
-import { optional } from '#grader/run/explain/omissions';
-import { quantity } from '#kit/quantity';
 import { relative } from 'node:path';
 
 import { createColors } from 'picocolors';
 
+import { SlipCheck } from '#grader/diagnosis/javascript-slips/slip-check';
 import { hintsOfPart } from '#grader/next/hints-of-part';
 import { type NextStep, nextStep } from '#grader/next/next-step';
 import { type Explanation, resultFacts } from '#grader/output/failure-facts';
@@ -11,15 +10,16 @@ import { pagePaths } from '#grader/output/page-path';
 import { printPrinted } from '#grader/output/print-failure';
 import { printFindings } from '#grader/output/print-results';
 import type { TextStyle } from '#grader/output/terminal';
+import { optional } from '#grader/run/explain/omissions';
 import { type GradedCode, commandForPart, hintCommand, replayCommand } from '#grader/run/explain/replay-command';
 import type { TestTexts } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
-import { SlipCheck } from '#grader/slips/slip-check';
 import { type FailureView, failureView } from '#harness/report/failure-view';
 import { pointerLines, viewParagraphs } from '#harness/report/text/view-lines';
 import { wrap } from '#harness/report/text/wrap';
 import type { Part } from '#kit/parts';
+import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 import { withSlashes } from '#server/system/paths';
 

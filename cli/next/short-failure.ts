@@ -10,12 +10,12 @@ import {
 import type { TestResult } from '#grader/run/results';
 import { abridgeAfterFinding, findingIn } from '#harness/report/abridge';
 import { type FailureView, failureView } from '#harness/report/failure-view';
+import { clauseSentence } from '#harness/report/story/clue';
+import { type Comparison, aroundDifference, differs, firstDifference } from '#harness/report/story/comparison';
 import { comparisonLines } from '#harness/report/text/comparison-table';
 import { pointerLines, viewParagraphs } from '#harness/report/text/view-lines';
 import { wrap, wrapCell, wrapText } from '#harness/report/text/wrap';
 import { showPath } from '#harness/workers/loader/show-path';
-import { clauseSentence } from '#harness/story/clue';
-import { type Comparison, aroundDifference, differs, firstDifference } from '#harness/story/comparison';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 
 import { type Block, growing } from './fit-lines';

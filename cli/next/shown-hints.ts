@@ -1,4 +1,4 @@
-import { SolutionCache } from '#grader/remembered/solution-cache';
+import { SolutionCache } from '#grader/result-cache/solution-cache';
 import type { Solution } from '#grader/run/plan/solution';
 
 interface Shown {

@@ -1,10 +1,10 @@
 import { basename } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
+import { editedPaths } from '#grader/mutants/edits';
+import { findMutants } from '#grader/mutants/mutants';
 import { taskOfTest, tasksOn } from '#grader/next/task-order';
 import { select } from '#grader/run/plan/plan';
-import { editedPaths } from '#grader/zoo/edits';
-import { findMutants } from '#grader/zoo/mutants';
 
 import { tasksOfCourse } from './tasks';
 

@@ -5,15 +5,20 @@
  */
 import { dirname, join } from 'node:path';
 
+import type { ShownFailure } from '#cli/grade/correction';
+import { LastFailure } from '#cli/grade/last-failure';
+import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
+import { chooseGuidance } from '#cli/project/guidance';
 import type { CoursePart } from '#grader/catalogue/course-part';
 import { measureCosts } from '#grader/costs/measure-costs';
-import { guesser } from '#grader/guess/guesser';
+import { guesser } from '#grader/diagnosis/fault-localization/guesser';
+import { SlipCheck } from '#grader/diagnosis/javascript-slips/slip-check';
 import type { Explanation } from '#grader/output/failure-facts';
 import { OldReports } from '#grader/output/old-reports';
 import type { PrintOptions } from '#grader/output/print-results';
 import { reportSource } from '#grader/output/report-source';
 import { Reports, explanationOf } from '#grader/output/write-report';
-import { runningCode } from '#grader/remembered/running-code';
+import { runningCode } from '#grader/result-cache/running-code';
 import { PROJECT_ROOT } from '#grader/root';
 import { failedClause, testResult } from '#grader/run/collect';
 import { encodingWarnings } from '#grader/run/encoding-warnings';
@@ -29,12 +34,7 @@ import type { CostAdvice, TestResult } from '#grader/run/results';
 import type { TestRun } from '#grader/run/test-run';
 import { tryTypeCheck } from '#grader/run/type-check';
 import { Witness, hasWitness } from '#grader/run/witness';
-import { SlipCheck } from '#grader/slips/slip-check';
 import type { PartFolders, SeenClauses } from '#grader/worker/task';
-import type { ShownFailure } from '#cli/grade/correction';
-import { LastFailure } from '#cli/grade/last-failure';
-import { guidedStubs, stubTexts } from '#cli/pack/stub-texts';
-import { chooseGuidance } from '#cli/project/guidance';
 
 import type { CourseWalk, TaskGrader } from './course-walk';
 import type * as DeletedStubFile from './deleted-stub';

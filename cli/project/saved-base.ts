@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import type { Course } from '#grader/catalogue/course';
 import { UsageError } from '#grader/usage-error';
 import { decodeText } from '#kit/decode-text';
-import { makeFolder } from '#kit/engines/make-folder';
 import { overwriteFile } from '#server/system/files';
+import { makeFolder } from '#server/system/make-folder';
 
 /**
  * The folder in which TypeKV keeps its own files inside a student's project: its package archive, and the original

@@ -6,8 +6,8 @@
 import { cover } from '#cluster/coverage';
 import { AnswerTooLarge, type Caller, type ReadMeter } from '#cluster/services/caller';
 import { EMPTY_BYTES } from '#kit/bytes';
+import { crc32c } from '#kit/codec/crc32c';
 import type { EngineIterator, KeyValue } from '#kit/engine';
-import { crc32c } from '#kit/engines/level-files/crc32c';
 import { MAX_BATCH_BYTES } from '#kit/limits';
 import type { StorageReader } from '#kit/storage';
 import { Unavailable } from '#kit/unavailable';

@@ -1,4 +1,4 @@
-import type { TopicName } from '#harness/report/story/topics';
+import type { TopicName } from '#harness/report/story/from-trace/topics';
 
 /** What TypeKV knows about a property. The records of a lab are in a file such as `lab1-properties.ts`. */
 export interface PropertyRecord {

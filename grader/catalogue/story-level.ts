@@ -1,5 +1,5 @@
-import { isAboutRaft } from '#harness/report/story/topics';
-import type { Place } from '#harness/story/clue';
+import type { Place } from '#harness/report/story/clue';
+import { isAboutRaft } from '#harness/report/story/from-trace/topics';
 import type { Failure } from '#harness/verdict/verdict';
 import { PARTS, type Part } from '#kit/parts';
 

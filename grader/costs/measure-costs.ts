@@ -1,6 +1,6 @@
 import type { Course } from '#grader/catalogue/course';
 import { workloadsOf } from '#grader/catalogue/suites';
-import type { RememberedResults } from '#grader/remembered/remembered-results';
+import type { RememberedResults } from '#grader/result-cache/remembered-results';
 import { costsBudget } from '#grader/run/budgets';
 import { testResult } from '#grader/run/collect';
 import { omit, optionalAsync } from '#grader/run/explain/omissions';

@@ -4,8 +4,8 @@
  * In every text, `backticks` enclose code and values. Texts may contain text of the solution. Only a question's `key`
  * gives its answer away, so a student may see all other fields.
  */
+import type { Story } from '#harness/report/story/story';
 import type { RunVariation } from '#harness/scenario/context';
-import type { Story } from '#harness/story/story';
 
 export interface ExamOptions {
   /** The same code and seed give the same exam. A non-negative integer. */

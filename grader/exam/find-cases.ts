@@ -1,5 +1,5 @@
 /** Searches a part for **cases**: a mutation, and a run that passes without it and violates a property with it. */
-import type { ExamNote } from '#grader/contracts/contract';
+import type { ExamNote } from '#grader/diagnosis/contracts/contract';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { ExplainedFailure } from '#grader/worker/task';
 

@@ -1,5 +1,5 @@
 /** The code that a question prints. Its lines are numbered from 1, because a gap would show where one was removed. */
-import { dedent } from '#harness/story/clue';
+import { dedent } from '#harness/report/story/clue';
 
 import type { ListedLine, Listing } from './exam';
 import { type Mutation, applyChange } from './mutations';

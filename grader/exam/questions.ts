@@ -1,6 +1,6 @@
 /** Words the three questions about a case, and their keys. */
-import { withoutDetails } from '#harness/report/story/violation';
-import { type Comparison, differs } from '#harness/story/comparison';
+import { type Comparison, differs } from '#harness/report/story/comparison';
+import { withoutDetails } from '#harness/report/story/from-trace/violation';
 
 import type { Details, FindBugQuestion, Key, NextStepQuestion, WhyLineQuestion } from './exam';
 import type { Case } from './find-cases';

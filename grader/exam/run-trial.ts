@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 
 import { testById } from '#grader/catalogue/suites';
-import { ProbedSolution } from '#grader/guess/probed-solution';
+import { ProbedSolution } from '#grader/diagnosis/fault-localization/probed-solution';
 import { courseOfTask, forStudent } from '#grader/worker/run-task';
 import type { TrialResult, TrialTask } from '#grader/worker/task';
 import type { TraceEvent } from '#harness/trace/trace';

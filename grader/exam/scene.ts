@@ -1,7 +1,7 @@
-import type { NoteOfCall } from '#grader/contracts/exam-state';
-import type { BrokenClause } from '#harness/story/clue';
-import type { Comparison } from '#harness/story/comparison';
-import type { Story } from '#harness/story/story';
+import type { NoteOfCall } from '#grader/diagnosis/contracts/exam-state';
+import type { BrokenClause } from '#harness/report/story/clue';
+import type { Comparison } from '#harness/report/story/comparison';
+import type { Story } from '#harness/report/story/story';
 
 /** The situation in which a mutation shows. All three kinds of questions are made from it. */
 export interface Scene {

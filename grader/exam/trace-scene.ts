@@ -1,13 +1,13 @@
 /** The scene of a mutation that breaks no clause with a note: the run up to its turning point. */
 import { recordOf } from '#grader/catalogue/properties';
-import { type NodeFacts, isPossible } from '#grader/contracts/exam-state';
+import { type NodeFacts, isPossible } from '#grader/diagnosis/contracts/exam-state';
 import type { ExplainedFailure } from '#grader/worker/task';
 import { type FailingPart, failingPart } from '#harness/report/failing-part';
 import { isSimulation } from '#harness/report/model/event-data';
 import type { ReportEvent } from '#harness/report/report-data';
 import { reportEvents, withoutIdle } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
-import { explainRun } from '#harness/report/story/explain-run';
+import { explainRun } from '#harness/report/story/from-trace/explain-run';
 import {
   type Reaction,
   callIn,
@@ -16,12 +16,12 @@ import {
   eventsOfKind,
   inputText,
   isFault,
-} from '#harness/report/story/reactions';
-import { sentenceFor } from '#harness/report/story/sentences';
-import { type FailedRun, subjectIn } from '#harness/report/story/subject';
-import { tellStory } from '#harness/report/story/tell-story';
-import { capitalized } from '#harness/report/story/wording';
-import { STEPS_MAX, type Story } from '#harness/story/story';
+} from '#harness/report/story/from-trace/reactions';
+import { sentenceFor } from '#harness/report/story/from-trace/sentences';
+import { type FailedRun, subjectIn } from '#harness/report/story/from-trace/subject';
+import { tellStory } from '#harness/report/story/from-trace/tell-story';
+import { capitalized } from '#harness/report/story/from-trace/wording';
+import { STEPS_MAX, type Story } from '#harness/report/story/story';
 import { messageDetail } from '#harness/trace/facts';
 import type { TraceEvent } from '#harness/trace/trace';
 

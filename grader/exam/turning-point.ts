@@ -4,9 +4,9 @@
  */
 import { stateFieldsIn } from '#harness/report/model/event-data';
 import type { ReportEvent } from '#harness/report/report-data';
-import { reactionsIn } from '#harness/report/story/grouping';
-import { type Reaction, callIn, callerOf, eventsOfKind, inputText } from '#harness/report/story/reactions';
-import { type ComparedValue, differs } from '#harness/story/comparison';
+import { type ComparedValue, differs } from '#harness/report/story/comparison';
+import { reactionsIn } from '#harness/report/story/from-trace/grouping';
+import { type Reaction, callIn, callerOf, eventsOfKind, inputText } from '#harness/report/story/from-trace/reactions';
 
 /** One reaction of a run. */
 export interface RunStep {

@@ -1,5 +1,5 @@
 import { check } from '#harness/checkers/check';
-import { capitalized } from '#harness/report/story/wording';
+import { capitalized } from '#harness/report/story/from-trace/wording';
 import type { Property } from '#harness/verdict/property';
 
 import type { Actor, Expectation } from './api';

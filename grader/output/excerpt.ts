@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 import { isFileError } from '#grader/file-error';
-import { type Clue, isDocComment } from '#harness/story/clue';
+import { type Clue, isDocComment } from '#harness/report/story/clue';
 import { decodeText } from '#kit/decode-text';
 import { isBelow } from '#server/system/paths';
 

@@ -5,7 +5,7 @@
 import type { FailedClause, TestResult } from '#grader/run/results';
 import type { FailureFacts } from '#harness/report/failure-view';
 import type { FailureReport, HelpLevel } from '#harness/report/report-data';
-import type { BrokenClause } from '#harness/story/clue';
+import type { BrokenClause } from '#harness/report/story/clue';
 
 /** What a report knows about a failure in addition to the test's result. */
 export type Explanation = Pick<

@@ -1,6 +1,6 @@
 import { whyWithheld } from '#grader/run/gates';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 
 /** The results as JUnit XML: one suite per part, one case per graded test. */
 export function junit(results: GradeResults): string {

@@ -6,7 +6,7 @@ import { reportedPart } from '#harness/report/decisive-part';
 import type { FailureReport } from '#harness/report/report-data';
 import { actorsOf, reportEvents } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
-import { explainRun } from '#harness/report/story/explain-run';
+import { explainRun } from '#harness/report/story/from-trace/explain-run';
 import { printReport } from '#harness/report/text';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { CodeSource } from '#harness/simulation/code-source';

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-import { SolutionCache } from '#grader/remembered/solution-cache';
-import type { TestResult } from '#grader/run/results';
+import { SolutionCache } from '#grader/result-cache/solution-cache';
 import type { Solution } from '#grader/run/plan/solution';
+import type { TestResult } from '#grader/run/results';
 import { discardFiles } from '#server/system/files';
 
 import { REPORT_ENDINGS } from './write-report';

@@ -4,8 +4,8 @@ import type { TestRun } from '#grader/run/test-run';
 import type { SeenClauses } from '#grader/worker/task';
 import { failureView } from '#harness/report/failure-view';
 import type { HelpLevel } from '#harness/report/report-data';
+import type { Place } from '#harness/report/story/clue';
 import { wrap } from '#harness/report/text/wrap';
-import type { Place } from '#harness/story/clue';
 import { visibleTexts } from '#kit/visible-text';
 
 import { resultFacts } from './failure-facts';

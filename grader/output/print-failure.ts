@@ -15,9 +15,9 @@ import {
   namesFunctions,
   readReplay,
 } from '#harness/report/failure-view';
+import { STEPS_MAX } from '#harness/report/story/story';
 import { viewParagraphs } from '#harness/report/text/view-lines';
 import { wrap, wrapCell } from '#harness/report/text/wrap';
-import { STEPS_MAX } from '#harness/story/story';
 import { quantity } from '#kit/quantity';
 
 import { type Explanation, resultFacts } from './failure-facts';

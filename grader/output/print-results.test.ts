@@ -2,9 +2,9 @@ import { createColors } from 'picocolors';
 
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { EDITION } from '#grader/catalogue/course';
+import type { Slip } from '#grader/diagnosis/javascript-slips/slip';
 import type { GradeResults, TestFailure, TestResult } from '#grader/run/results';
 import { unsafeProperties } from '#grader/run/unsafe';
-import type { Slip } from '#grader/slips/slip';
 import type { CauseKind } from '#harness/verdict/cause';
 import { PARTS } from '#kit/parts';
 

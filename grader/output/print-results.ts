@@ -1,13 +1,13 @@
 import pc from 'picocolors';
 
 import type { Course } from '#grader/catalogue/course';
+import type { SlipFindings } from '#grader/diagnosis/javascript-slips/slip-check';
 import type { TextStyle } from '#grader/output/terminal';
 import { optional } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { whyWithheld } from '#grader/run/gates';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
 import { describeUnsafe } from '#grader/run/unsafe';
-import type { SlipFindings } from '#grader/slips/slip-check';
 import { wrap } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';

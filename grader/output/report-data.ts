@@ -5,6 +5,7 @@ import { firstHint, offersHints } from '#grader/next/first-hint';
 import { withExcerpt } from '#grader/output/excerpt';
 import { FILE_READER, pagePaths } from '#grader/output/page-path';
 import { failedClause } from '#grader/run/collect';
+import { docsOf } from '#grader/run/explain/docs-of';
 import { optional } from '#grader/run/explain/omissions';
 import {
   type GradedCode,
@@ -14,15 +15,14 @@ import {
   replayCommand,
 } from '#grader/run/explain/replay-command';
 import { whereInTest } from '#grader/run/explain/shown-place';
-import type { Clue } from '#harness/story/clue';
-import type { Story } from '#harness/story/story';
-import { docsOf } from '#grader/run/explain/docs-of';
 import type { TestRun } from '#grader/run/test-run';
 import type { ExplainedFailure } from '#grader/worker/task';
 import type { FailureReport } from '#harness/report/report-data';
 import { actorsOf, reportEvents, withoutIdle } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
-import { type ExplainedRun, explainRun } from '#harness/report/story/explain-run';
+import type { Clue } from '#harness/report/story/clue';
+import { type ExplainedRun, explainRun } from '#harness/report/story/from-trace/explain-run';
+import type { Story } from '#harness/report/story/story';
 import { changedSettings } from '#harness/scenario/settings';
 
 /**

@@ -1,5 +1,5 @@
 import { EDITION } from '#grader/catalogue/course';
-import type { Slip } from '#grader/slips/slip';
+import type { Slip } from '#grader/diagnosis/javascript-slips/slip';
 import { showPath } from '#harness/workers/loader/show-path';
 import { quantity } from '#kit/quantity';
 

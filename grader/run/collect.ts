@@ -1,5 +1,5 @@
 import { VERSION } from '#grader/version';
-import { clauseText } from '#harness/story/clue';
+import { clauseText } from '#harness/report/story/clue';
 
 import { docsOf } from './explain/docs-of';
 import { whereInTest } from './explain/shown-place';

@@ -1,5 +1,5 @@
+import type { ComparedValue } from '#harness/report/story/comparison';
 import type { FigureValues } from '#harness/scenario/run-scenario';
-import type { ComparedValue } from '#harness/story/comparison';
 import type { PrintedFrame } from '#harness/trace/stack-frame';
 import type { Cause } from '#harness/verdict/cause';
 import type { CourseRule } from '#harness/verdict/course-rules';

@@ -1,4 +1,4 @@
-import { SolutionCache } from '#grader/remembered/solution-cache';
+import { SolutionCache } from '#grader/result-cache/solution-cache';
 import { isRecord } from '#harness/workers/pool/protocol';
 
 import { compareGrades } from './compare-grades';

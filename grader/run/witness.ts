@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 
 import type { Course } from '#grader/catalogue/course';
 import { withEarlierParts } from '#grader/catalogue/course-part';
-import { RememberedResults } from '#grader/remembered/remembered-results';
+import { RememberedResults } from '#grader/result-cache/remembered-results';
 import { shellCommand } from '#grader/shell-command';
 import type { PartFolders } from '#grader/worker/task';
 

@@ -4,8 +4,8 @@
  * affect a later run.
  */
 import { bytesOf, compareBytes, concatBytes, equalBytes, printBytes } from '#kit/bytes';
+import { crc32c } from '#kit/codec/crc32c';
 import type { KeyValue } from '#kit/engine';
-import { crc32c } from '#kit/engines/level-files/crc32c';
 
 import type { Draws } from './draws';
 

@@ -1,6 +1,6 @@
 /**
  * The functions of the solution that the scripted tests of labs 5 and 6 check. These labs have no contracts, so a
- * failure names its functions from this table. See `grader/contracts/rejected-functions.ts`.
+ * failure names its functions from this table. See `grader/diagnosis/contracts/rejected-functions.ts`.
  */
 import type { Property } from '#harness/verdict/property';
 

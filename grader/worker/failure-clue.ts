@@ -1,5 +1,5 @@
 /** Marks the line of the solution that threw an error, lacks an `await`, or opened a reader that stayed open. */
-import type { Clue, Place } from '#harness/story/clue';
+import type { Clue, Place } from '#harness/report/story/clue';
 import type { PrintedFrame } from '#harness/trace/stack-frame';
 import { type CauseKind, type Diagnosis, throwingFrame } from '#harness/verdict/cause';
 

@@ -1,7 +1,7 @@
 /** The entry point of the grader's worker processes. */
-import type * as CallFile from '#grader/contracts/find-call';
+import type * as CallFile from '#grader/diagnosis/contracts/find-call';
+import type * as GuessFile from '#grader/diagnosis/fault-localization/guess';
 import type * as TrialFile from '#grader/exam/run-trial';
-import type * as GuessFile from '#grader/guess/guess';
 import { lockDown } from '#harness/workers/lockdown';
 import { serveTasks } from '#harness/workers/pool/child';
 
@@ -23,12 +23,12 @@ serveTasks<GradeTask, number, TaskResult>((task, control) => {
 /** Loads the guess lazily, because a passing grade does not need it. */
 function loadGuess(): typeof GuessFile {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  return require('#grader/guess/guess') as typeof GuessFile;
+  return require('#grader/diagnosis/fault-localization/guess') as typeof GuessFile;
 }
 
 function loadFindCall(): typeof CallFile {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  return require('#grader/contracts/find-call') as typeof CallFile;
+  return require('#grader/diagnosis/contracts/find-call') as typeof CallFile;
 }
 
 function loadFindThrow(): typeof ThrowFile {

@@ -1,4 +1,4 @@
-import { aroundDifference } from '#harness/story/comparison';
+import { aroundDifference } from '#harness/report/story/comparison';
 
 import { wrapText } from './text/wrap';
 

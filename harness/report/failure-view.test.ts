@@ -1,5 +1,5 @@
-import type { BrokenClause, LineClue } from '#harness/story/clue';
-import type { Step, Story } from '#harness/story/story';
+import type { BrokenClause, LineClue } from '#harness/report/story/clue';
+import type { Step, Story } from '#harness/report/story/story';
 import { breaksCourseRule } from '#harness/verdict/course-rules';
 
 import { countLines } from './abridge';

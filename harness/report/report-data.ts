@@ -1,10 +1,10 @@
+import type { Clue } from '#harness/report/story/clue';
+import type { Story } from '#harness/report/story/story';
 import type { ChangedSetting } from '#harness/scenario/settings';
+import type { AnyKind, KindData } from '#harness/trace/vocabulary';
 import type { Anomaly } from '#harness/verdict/anomaly';
 import type { Diagnosis } from '#harness/verdict/cause';
 import type { Verdict } from '#harness/verdict/verdict';
-import type { Clue } from '#harness/story/clue';
-import type { Story } from '#harness/story/story';
-import type { AnyKind, KindData } from '#harness/trace/vocabulary';
 
 /** How much a failure shows unasked. With `symptom-first`, nothing that points to the mistake. */
 export const HELP_LEVELS = ['full', 'symptom-first'] as const;

@@ -16,7 +16,7 @@ import { deleteEntry, putEntry } from '#kit/store/records';
 import { MessageType } from '#kit/wire/raft';
 
 import type { ReportEvent } from './report-data';
-import { explainRun } from './story/explain-run';
+import { explainRun } from './story/from-trace/explain-run';
 import { foldRepetitions } from './text/fold-repetitions';
 
 type Event = readonly [actor: string, kind: string, data: object];

@@ -1,5 +1,5 @@
 /** A checksum for the files of lab7a. */
-import { crc32c } from '#kit/engines/level-files/crc32c';
+import { crc32c } from '#kit/codec/crc32c';
 
 /**
  * The CRC-32C of `bytes`: an integer from 0 to 2^32 - 1. It changes if one bit changes. It misses other damage with a

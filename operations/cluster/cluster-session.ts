@@ -1,28 +1,26 @@
+import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { print, printError, printUnwrapped } from '#cli/print';
+import { hideProgress, showInTerminal } from '#cli/progress/progress';
+import { waitUntil } from '#cli/progress/waits';
+import type { RaftKind } from '#cluster/profiles';
+import { shellCommand } from '#grader/shell-command';
+import { UsageError } from '#grader/usage-error';
 import { quantity } from '#kit/quantity';
-
-import { tryToListen } from '#server/grpc/listen-address';
+import { codeOptions, type EngineCode, type EngineKind, engineOfCluster } from '#operations/engine/engine-code';
+import { storeProgram } from '#operations/store-program';
 import { connect } from '#server/connect/connect';
-import { ClusterError } from '#server/system/cluster-error';
-import { StartFailed, type StoreUnusable, TooFewStores } from '#server/supervisor/start-failures';
+import { tryToListen } from '#server/grpc/listen-address';
+import { engineTitle } from '#server/leveldb/files/format-file';
+import type { LogFormat, LogLevel } from '#server/store-process/log/store-log';
+import type { PeerInspection } from '#server/store-process/store-inspection';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { type ControlServer, startControlServer } from '#server/supervisor/control-server';
 import { LocalCluster } from '#server/supervisor/local-cluster';
-
-import type { LogFormat, LogLevel } from '#server/store-process/log/store-log';
+import { StartFailed, type StoreUnusable, TooFewStores } from '#server/supervisor/start-failures';
 import { StoreChanges } from '#server/supervisor/store-changes';
-import type { PeerInspection } from '#server/store-process/store-inspection';
 import type { StoreEnd } from '#server/supervisor/supervised-store';
+import { ClusterError } from '#server/system/cluster-error';
 import type { Pending } from '#server/system/waiting';
-import type { RaftKind } from '#cluster/profiles';
-import { codeOptions, type EngineCode, type EngineKind, engineOfCluster } from '#operations/engine/engine-code';
-import { engineTitle } from '#kit/engines/level-files/format-file';
-import { storeProgram } from '#operations/store-program';
-import { shellCommand } from '#grader/shell-command';
-import { UsageError } from '#grader/usage-error';
-import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { print, printError, printUnwrapped } from '#cli/print';
-import { waitUntil } from '#cli/progress/waits';
-import { hideProgress, showInTerminal } from '#cli/progress/progress';
 
 import { Adviser, reasonsOf } from './advice';
 import { pendingStart } from './cluster-waits';

@@ -1,6 +1,6 @@
-import type { ClusterStatus, StoreStatus } from '#server/supervisor/cluster-status';
-import { engineTitle } from '#kit/engines/level-files/format-file';
 import { quantity } from '#kit/quantity';
+import { engineTitle } from '#server/leveldb/files/format-file';
+import type { ClusterStatus, StoreStatus } from '#server/supervisor/cluster-status';
 
 import { adviceFor, describeStalled, describeUnreachable } from './advice';
 

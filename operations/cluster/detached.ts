@@ -2,19 +2,19 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { appendFileSync, closeSync, existsSync, fchmodSync, openSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-import type { ClusterStatus } from '#server/supervisor/cluster-status';
-import { callCluster } from '#server/supervisor/control-client';
-import { NO_WINDOW } from '#server/system/system';
-import { GaveUp, type Pending } from '#server/system/waiting';
-import { shellCommand } from '#grader/shell-command';
-import { UsageError } from '#grader/usage-error';
-import { withRemedy } from '#kit/engines/level-error';
-import { makeFolder } from '#kit/engines/make-folder';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { waitUntil } from '#cli/progress/waits';
 import { PROJECT_ROOT } from '#grader/root';
+import { shellCommand } from '#grader/shell-command';
+import { UsageError } from '#grader/usage-error';
+import { withRemedy } from '#server/leveldb/level-error';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
+import { callCluster } from '#server/supervisor/control-client';
 import { replaceFile } from '#server/system/files';
+import { makeFolder } from '#server/system/make-folder';
+import { NO_WINDOW } from '#server/system/system';
+import { GaveUp, type Pending } from '#server/system/waiting';
 
 import { Adviser, isBroken, reasonsOf } from './advice';
 import { pendingStart } from './cluster-waits';

@@ -2,26 +2,26 @@ import { join } from 'node:path';
 
 import { type Command, Option } from 'commander';
 
-import { EDITION } from '#grader/catalogue/course';
-import { startServer } from '#server/grpc/serve/serve';
-import type { RawNode } from '#cluster/raw-node';
-import { ModuleLoader } from '#harness/workers/loader/module-loader';
-import { failureOf } from '#server/store-process/store-messages';
-import { problemKind } from '#server/supervisor/start-failures';
-import { gradeHint } from '#operations/cluster/code-hints';
-import { UsageError } from '#grader/usage-error';
-import { PROJECT_ROOT } from '#grader/root';
-import { findSolution } from '#grader/run/plan/solution';
-import type { Engine } from '#kit/engine';
-import { withRemedy } from '#kit/engines/level-error';
-import { MemEngine } from '#kit/engines/mem-engine';
 import type { Action } from '#cli/commands';
-import { ENGINE_KINDS, type EngineKind, findEngine, loadEngine } from '#operations/engine/engine-code';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { solutionOption } from '#cli/options';
 import { print, printError, printUnwrapped } from '#cli/print';
 import { warnAboutEncodings } from '#cli/warn-about-encodings';
+import type { RawNode } from '#cluster/raw-node';
+import { EDITION } from '#grader/catalogue/course';
+import { PROJECT_ROOT } from '#grader/root';
+import { findSolution } from '#grader/run/plan/solution';
+import { UsageError } from '#grader/usage-error';
+import { ModuleLoader } from '#harness/workers/loader/module-loader';
+import type { Engine } from '#kit/engine';
+import { MemEngine } from '#kit/engines/mem-engine';
+import { gradeHint } from '#operations/cluster/code-hints';
+import { ENGINE_KINDS, type EngineKind, findEngine, loadEngine } from '#operations/engine/engine-code';
+import { startServer } from '#server/grpc/serve/serve';
+import { withRemedy } from '#server/leveldb/level-error';
+import { failureOf } from '#server/store-process/store-messages';
+import { problemKind } from '#server/supervisor/start-failures';
 
 interface ServeFlags {
   readonly engine: 'mem' | EngineKind;

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { type EngineName, recordFormat } from '#kit/engines/level-files/format-file';
 import { MemEngine } from '#kit/engines/mem-engine';
 import type { DiskEngine } from '#server/engines/disk-engine';
+import { type EngineName, recordFormat } from '#server/leveldb/files/format-file';
 
 import { engineOfCluster, findEngine, loadEngine } from './engine-code';
 import { EngineWorkload } from './engine-workload';

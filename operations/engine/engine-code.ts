@@ -2,7 +2,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { loadModules } from '#operations/solution-code';
 import { warnAboutEncodings } from '#cli/warn-about-encodings';
 import { EDITION } from '#grader/catalogue/course';
 import { hasStubs } from '#grader/next/find-stub';
@@ -10,9 +9,10 @@ import { assumedParts } from '#grader/run/plan/plan';
 import { findSolution } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
 import type { CreateEngine } from '#kit/design/files';
-import { type EngineName, engineOf, engineTitle } from '#kit/engines/level-files/format-file';
+import { loadModules } from '#operations/solution-code';
 import { type DiskEngine, LEVEL_DB } from '#server/engines/disk-engine';
 import { labEngine } from '#server/engines/lab-engine';
+import { type EngineName, engineOf, engineTitle } from '#server/leveldb/files/format-file';
 import { listNames } from '#server/system/list-files';
 
 const PART = 'lab7a';

@@ -1,15 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseListenAddress } from '#server/grpc/listen-address';
+
+import { isIdentity } from '#cluster/cluster-identity';
 import { DATA_FORMAT, formatProblem } from '#kit/data-format';
 import { decodeText } from '#kit/decode-text';
-import { withRemedy } from '#kit/engines/level-error';
-import { makeFolder } from '#kit/engines/make-folder';
+import { parseListenAddress } from '#server/grpc/listen-address';
+import { withRemedy } from '#server/leveldb/level-error';
 import { ClusterError } from '#server/system/cluster-error';
+import { writeDurably } from '#server/system/files';
+import { makeFolder } from '#server/system/make-folder';
+
 import type { ClusterFile, SchedulerRecord } from './cluster-record';
 import { networkIn, networkJson } from './network-record';
-import { writeDurably } from '#server/system/files';
-import { isIdentity } from '#cluster/cluster-identity';
 
 const NAME = 'cluster.json';
 const OTHER_DIRECTORY = 'Use another directory with --directory.';

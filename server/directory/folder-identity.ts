@@ -5,6 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+
 import {
   folderProblem,
   identityOfFolders,
@@ -14,10 +15,11 @@ import {
   upgradedIdentity,
 } from '#cluster/cluster-identity';
 import { decodeText } from '#kit/decode-text';
-import { LAB_FILES } from '#kit/engines/level-files/format-file';
-import { makeFolder } from '#kit/engines/make-folder';
 import { TypeKVError } from '#kit/errors';
+import { LAB_FILES } from '#server/leveldb/files/format-file';
 import { writeDurably } from '#server/system/files';
+import { makeFolder } from '#server/system/make-folder';
+
 import type { ClusterFile } from './cluster-record';
 
 const NAME = 'identity.json';

@@ -1,6 +1,6 @@
 import type { Engine } from '#kit/engine';
-import { LevelEngine, type LevelEngineOptions } from '#kit/engines/level-engine';
-import type { EngineName } from '#kit/engines/level-files/format-file';
+import type { EngineName } from '#server/leveldb/files/format-file';
+import { LevelEngine, type LevelEngineOptions } from '#server/leveldb/level-engine';
 
 /** A kind of engine that keeps its data in a folder. */
 export interface DiskEngine {

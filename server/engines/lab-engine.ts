@@ -6,11 +6,11 @@ import type { CreateEngine } from '#kit/design/files';
 import type { WriteBatch } from '#kit/engine';
 import { CheckedEngine } from '#kit/engines/checked-engine';
 import type { BackendView, EngineBackend, MaybePromise } from '#kit/engines/engine-backend';
-import { levelError } from '#kit/engines/level-error';
-import { checkFormat, type EngineName, LAB_FILES, recordFormat } from '#kit/engines/level-files/format-file';
-import { makeFolder } from '#kit/engines/make-folder';
+import { checkFormat, type EngineName, LAB_FILES, recordFormat } from '#server/leveldb/files/format-file';
+import { levelError } from '#server/leveldb/level-error';
+import { type ProcessLock, takeLock } from '#server/leveldb/process-lock';
 import { syncFolder } from '#server/system/files';
-import { type ProcessLock, takeLock } from '#server/system/process-lock';
+import { makeFolder } from '#server/system/make-folder';
 
 import { DirectoryFiles } from './directory-files';
 import type { DiskEngine, DiskOptions } from './disk-engine';

@@ -8,12 +8,12 @@ import { join, relative } from 'node:path';
 
 import { ClassicLevel } from 'classic-level';
 
-import { diskRemedy, isLocked, levelError } from '#kit/engines/level-error';
 import { createEngine } from '#labs/lab7a/engine';
+import { diskRemedy, isLocked, levelError } from '#server/leveldb/level-error';
+import { type ProcessLock, takeLock } from '#server/leveldb/process-lock';
 import { failureOf } from '#server/store-process/store-messages';
 import { explainStart } from '#server/supervisor/start-failures';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
-import { type ProcessLock, takeLock } from '#server/system/process-lock';
 
 import { type DiskEngine, LEVEL_DB } from './disk-engine';
 import { labEngine } from './lab-engine';

@@ -1,5 +1,5 @@
 import type { MessageCodec } from '#cluster/services/method-table';
-import { NumberWriter } from '#kit/wire/next-writer';
+import { NumberWriter } from '#server/grpc/number-writer';
 
 /** The writer of a larger message is not used again, to free its buffer. */
 const KEPT_BYTES_MAX = 64 * 1024;
@@ -17,7 +17,7 @@ let free: NumberWriter | undefined;
  * of an array of its own. So the result must not be kept: it would keep the whole pool in memory.
  *
  * This private speed-up saves about 7 of the 70 µs of a get. It assumes `WriterState`, and that protobuf writes the
- * same bytes for a small `uint64` as for a `uint32`. encode-message.test.ts and kit/wire/fast-fields.test.ts check
+ * same bytes for a small `uint64` as for a `uint32`. encode-message.test.ts and server/grpc/number-writer.test.ts check
  * that. Other shortcuts in protobuf gained at most 2 % each: one array for all empty fields of bytes, reading 64-bit
  * numbers without a bigint, and one reused writer for all generated encoders.
  */

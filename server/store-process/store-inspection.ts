@@ -1,10 +1,11 @@
-import type { EngineName } from '#kit/engines/level-files/format-file';
 import type { Peer } from '#cluster/store/peer';
 import { pendingPeers } from '#cluster/store/regions/scheduler-reports';
 import { toHex } from '#kit/bytes';
 import { confVerOf } from '#kit/store/region';
 import { areVoters, isJoint, roleOf } from '#kit/store/roles';
 import { PeerRole, type Region, type Store as StoreRecord } from '#kit/wire/meta';
+import type { EngineName } from '#server/leveldb/files/format-file';
+
 import type { StoreMetrics } from './store-metrics';
 
 /** The state of a store's process. Plain data: it is sent to the process that started the store. */

@@ -1,8 +1,9 @@
 /** The messages between the process of a store and the process that started it. */
 import type { RaftFeatures } from '#cluster/profiles';
-import { isLocked } from '#kit/engines/level-error';
-import type { LogOptions } from './log/store-log';
 import type { SecurityFiles } from '#server/directory/security-files';
+import { isLocked } from '#server/leveldb/level-error';
+
+import type { LogOptions } from './log/store-log';
 import type { PeerInspection, StoreInspection } from './store-inspection';
 
 /** The options of a store's process: the first argument of its command line, as JSON. */

@@ -1,6 +1,6 @@
 import { machinesOf } from '#cluster/scheduler/machines';
-import type { EngineName } from '#kit/engines/level-files/format-file';
 import { StoreState } from '#kit/wire/meta';
+import type { EngineName } from '#server/leveldb/files/format-file';
 import type { JointVoters, StoreInspection, StoreLag } from '#server/store-process/store-inspection';
 
 import { machineWarnings } from './machine-warnings';

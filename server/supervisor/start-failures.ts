@@ -1,10 +1,12 @@
 /** Says why a store does not run. What to do about it depends on the other stores: see `diagnosis.ts`. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { diskRemedy, withRemedy } from '#kit/engines/level-error';
-import { ClusterError } from '#server/system/cluster-error';
+
 import type { ClusterFile } from '#server/directory/cluster-record';
+import { diskRemedy, withRemedy } from '#server/leveldb/level-error';
 import type { StoreFailure } from '#server/store-process/store-messages';
+import { ClusterError } from '#server/system/cluster-error';
+
 import type { ClusterStatus, StoreProblem } from './cluster-status';
 import type { StoreEnd } from './supervised-store';
 

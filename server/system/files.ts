@@ -24,7 +24,7 @@ import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { makeFolder } from '#kit/engines/make-folder';
+import { makeFolder } from '#server/system/make-folder';
 
 import { isLitter, listWithLitter, treeFiles } from './list-files';
 

@@ -1,16 +1,16 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
-import { removeFolder, removeIfEmpty, removeIfExists, replaceFile, writeFiles } from '#server/system/files';
 import { asJson, gradescope } from '#grader/output/write-results';
 import type { GradeResults } from '#grader/run/results';
+import { type Check, fields, optional } from '#grader/shapes';
 import { assert } from '#kit/assert';
-import { makeFolder } from '#kit/engines/make-folder';
 import { visibleTexts } from '#kit/visible-text';
+import { removeFolder, removeIfEmpty, removeIfExists, replaceFile, writeFiles } from '#server/system/files';
+import { listNames } from '#server/system/list-files';
+import { makeFolder } from '#server/system/make-folder';
 import { CLASS_TIMES, FINISHED_GRADE, ROW_KEY, WRITTEN_FILES } from '#teach/stored/class-shapes';
 import { type FolderUse, refuseForeignFolder } from '#teach/stored/folder-lock';
-import { type Check, fields, optional } from '#grader/shapes';
-import { listNames } from '#server/system/list-files';
 import { DamagedFile, readStoredJson, writeWhole } from '#teach/stored/stored-files';
 
 import { filesOfRelease, moveAside, removeFiles, syncFoldersOf } from './own-files';

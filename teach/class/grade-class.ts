@@ -5,7 +5,7 @@ import { omit, takeOmissions } from '#grader/run/explain/omissions';
 import type { Selection } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { VERSION } from '#grader/version';
-import { diskRemedy } from '#kit/engines/level-error';
+import { diskRemedy } from '#server/leveldb/level-error';
 import { passedTests } from '#teach/course/work-score';
 import { assumedFiles, hashOfFiles } from '#teach/hand-in/part-files';
 

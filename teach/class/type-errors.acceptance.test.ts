@@ -52,7 +52,7 @@ test.each([
   ['a comment in a global declaration', 'lab1/a.ts', 'declare /* mine */ global { type Id = string; }'],
   ['an augmented module', 'lab1/a.ts', "declare/**/module '#kit/storage' { interface Mine {} }"],
   ['a reference after a comment', 'lab1/a.ts', '/* mine */ /// <reference lib="dom" />'],
-  ['an import of global declarations', 'lab1/a.ts', "import '#kit/engines/level-files/snappyjs';"],
+  ['an import of global declarations', 'lab1/a.ts', "import '#server/leveldb/files/snappyjs';"],
 ])('%s does not change the errors of another submission', async (_, name, text) => {
   const uses = "export type All = [Id, HTMLElement, import('#kit/storage').Mine, typeof import('snappyjs')];";
   const submissions = new Map([

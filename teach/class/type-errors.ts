@@ -3,15 +3,15 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 
-import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isSpawnError } from '#grader/file-error';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
+import { compilerCommand } from '#grader/run/compiler';
 import type { Selection } from '#grader/run/plan/plan';
 import { errorsIn, solutionProject } from '#grader/run/type-check';
-import { diskRemedy } from '#kit/engines/level-error';
-import { makeFolder } from '#kit/engines/make-folder';
 import { PARTS, type Part } from '#kit/parts';
-import { compilerCommand } from '#grader/run/compiler';
+import { diskRemedy } from '#server/leveldb/level-error';
+import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { makeFolder } from '#server/system/make-folder';
 import { withSlashes } from '#server/system/paths';
 import { decodeSource } from '#teach/hand-in/part-files';
 

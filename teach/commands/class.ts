@@ -10,9 +10,8 @@ import { addGradeOptions, courseOption, listOption, positiveInteger, repeatable,
 import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
-import { whileSameCode } from '#teach/class/jobs/same-code-queue';
-import { runningCode } from '#grader/remembered/running-code';
-import { typekvFingerprint } from '#grader/remembered/fingerprint';
+import { typekvFingerprint } from '#grader/result-cache/fingerprint';
+import { runningCode } from '#grader/result-cache/running-code';
 import { GRADE_OPTION_NAMES, type GradeOptions, gradeOptionsIn } from '#grader/run/plan/grade-options';
 import { type Selection, select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
@@ -22,6 +21,7 @@ import { CLASS_USE, ClassFolder } from '#teach/class/class-folder';
 import { ClassProgress } from '#teach/class/class-progress';
 import { type GradeClassOptions, gradeClass } from '#teach/class/grade-class';
 import { DEFAULT_LIMITS } from '#teach/class/jobs/grade-process';
+import { whileSameCode } from '#teach/class/jobs/same-code-queue';
 import { type QueueFlags, openQueue } from '#teach/class/open-queue';
 import { readClass } from '#teach/class/read-class';
 import { hasUnfinishedCommit, readClassResults } from '#teach/class/read-results';
@@ -43,10 +43,10 @@ import {
   partsToGrade,
   readAssignment,
 } from '#teach/course/course-options';
-import { askWitness } from '#teach/own-tests/ask-witness';
-import { courseToGrade } from '#teach/own-tests/own-tests';
 import { withGradebookPlan, writeGradebook } from '#teach/gradebook/class-gradebook';
 import { type Roster, readRoster } from '#teach/gradebook/roster';
+import { askWitness } from '#teach/own-tests/ask-witness';
+import { courseToGrade } from '#teach/own-tests/own-tests';
 import { userName, withFolderLock } from '#teach/stored/folder-lock';
 
 interface ClassFlags extends QueueFlags, CourseFlags, GradeOptions {

@@ -2,19 +2,19 @@ import { availableParallelism } from 'node:os';
 
 import type { Command } from 'commander';
 
-import { DEFAULT_LIMITS, missingLimits } from '#teach/class/jobs/grade-process';
-import { LocalQueue } from '#teach/class/jobs/local-queue';
-import { loadQueueWorker } from '#teach/class/jobs/load-redis-queue';
-import { chooseSandbox } from '#teach/class/jobs/sandbox';
-import { whileSameCode } from '#teach/class/jobs/same-code-queue';
-import { runningCode } from '#grader/remembered/running-code';
-import { quantity } from '#kit/quantity';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { positiveInteger, workersOption } from '#cli/options';
 import { print, printError } from '#cli/print';
 import { showInTerminal } from '#cli/progress/progress';
+import { runningCode } from '#grader/result-cache/running-code';
+import { quantity } from '#kit/quantity';
+import { DEFAULT_LIMITS, missingLimits } from '#teach/class/jobs/grade-process';
+import { loadQueueWorker } from '#teach/class/jobs/load-redis-queue';
+import { LocalQueue } from '#teach/class/jobs/local-queue';
+import { whileSameCode } from '#teach/class/jobs/same-code-queue';
+import { chooseSandbox } from '#teach/class/jobs/sandbox';
 
 interface WorkerFlags {
   readonly queue: string;

@@ -1,8 +1,8 @@
 /** Validates an exam that comes from a job. The student's code ran there, so it can contain anything. */
 import { DETAILS_MAX, type Exam, LISTING_LINES_MAX } from '#grader/exam/exam';
-import { STEPS_MAX } from '#harness/story/story';
 import * as shapes from '#grader/shapes';
 import { type Check, count, flag, isObject, oneOf, optional, text } from '#grader/shapes';
+import { STEPS_MAX } from '#harness/report/story/story';
 
 /** No list of an honest exam is nearly as long. */
 const ITEMS_MAX = 200;

@@ -1,4 +1,4 @@
-import { escapeMarkup as text } from '#harness/story/html/escape';
+import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import { frame, linkTo, nameMarkup } from '#teach/class/overview/frame';
 
 import type { SheetOutcome } from './exam-folder';

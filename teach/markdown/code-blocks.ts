@@ -1,6 +1,6 @@
 import { renderAlternatives } from '#cli/docs/edition-page';
-import { commandLine, copyButton } from '#harness/look/copy-button';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
+import { commandLine, copyButton } from '#harness/theme/copy-button';
 
 import type { Markdown } from './markdown-types';
 

@@ -1,4 +1,4 @@
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 
 export interface TableOptions {
   /** Names the table for screen readers. */

@@ -1,4 +1,4 @@
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 
 import { addCopyButtons } from './code-blocks';
 import type { Markdown } from './markdown-types';

@@ -1,6 +1,6 @@
 import type { GradedTest, SimulatedTest } from '#grader/catalogue/graded-test';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 import { type FaultKind, descriptionOf, isTactic } from '#harness/simulation/faults/kinds';
-import { escapeMarkup } from '#harness/story/html/escape';
 
 import { cell, htmlTable, numberCell } from './html-table';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { type Course, EDITION } from '#grader/catalogue/course';
 import { suiteOf, testById } from '#grader/catalogue/suites';
-import { InputFiles } from '#grader/remembered/test-inputs';
+import { InputFiles } from '#grader/result-cache/test-inputs';
 import { PROJECT_ROOT } from '#grader/root';
 import { replayCommand } from '#grader/run/explain/replay-command';
 import { select } from '#grader/run/plan/plan';

@@ -8,7 +8,7 @@ import { makeTemporaryFolder, removeFile, removeFolder } from '#server/system/fi
 import { LOCK_FOLDER, withFolderLock } from './folder-lock';
 import { writeWhole } from './stored-files';
 
-jest.mock('#server/system/process-lock', () => ({ takeLock: () => Promise.reject(new Error('No locks available')) }));
+jest.mock('#server/leveldb/process-lock', () => ({ takeLock: () => Promise.reject(new Error('No locks available')) }));
 jest.mock('#cli/print');
 
 let out: string;

@@ -8,12 +8,12 @@ import { print } from '#cli/print';
 import { isRunning } from '#grader/cache-folder';
 import { count, fields, text } from '#grader/shapes';
 import { UsageError } from '#grader/usage-error';
-import { diskRemedy, isLocked, lacksLocks } from '#kit/engines/level-error';
-import { makeFolder } from '#kit/engines/make-folder';
 import { visibleText } from '#kit/visible-text';
+import { diskRemedy, isLocked, lacksLocks } from '#server/leveldb/level-error';
+import { type ProcessLock, takeLock } from '#server/leveldb/process-lock';
 import { discardFiles, realPath } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
-import { type ProcessLock, takeLock } from '#server/system/process-lock';
+import { makeFolder } from '#server/system/make-folder';
 
 import { DamagedFile, readStoredJson, unfinishedName, writeWhole } from './stored-files';
 

@@ -6,9 +6,9 @@ import { measureJson } from '#grader/json-text';
 import { type Check, whyInvalid } from '#grader/shapes';
 import { UsageError } from '#grader/usage-error';
 import { tryDecode } from '#kit/decode-text';
-import { makeFolder } from '#kit/engines/make-folder';
 import { visibleText } from '#kit/visible-text';
 import { writeDurably } from '#server/system/files';
+import { makeFolder } from '#server/system/make-folder';
 
 /** Our files have about ten levels. Unknown fields are written again, and `JSON.stringify` is recursive. */
 const LEVELS_MAX = 100;

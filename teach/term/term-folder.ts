@@ -2,9 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { makeFolder } from '#kit/engines/make-folder';
 import { removeIfExists } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
+import { makeFolder } from '#server/system/make-folder';
 import { studentKeys } from '#teach/class/downloads/student-keys';
 import type { ProblemGroup } from '#teach/class/problems';
 import type { Gradebook, WrittenGradebook } from '#teach/gradebook/gradebook';

@@ -1,5 +1,5 @@
 /** The term's table as a CSV file, as a page for the instructor, and as a page for each student. */
-import { escapeMarkup as text } from '#harness/story/html/escape';
+import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import { quantity } from '#kit/quantity';
 import { csvText } from '#teach/class/csv';
 import { nameWithId } from '#teach/class/describe';

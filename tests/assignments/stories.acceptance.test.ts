@@ -12,7 +12,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { reportedPart } from '#harness/report/decisive-part';
 import { reportEvents } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
-import { explainRun } from '#harness/report/story/explain-run';
+import { explainRun } from '#harness/report/story/from-trace/explain-run';
 import { restored, rewordedRun } from '#harness/report/testing/reword';
 import { runScenario } from '#harness/scenario/run-scenario';
 import { ofKind } from '#harness/trace/trace';

@@ -6,8 +6,8 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import { LastFailure } from '#cli/grade/last-failure';
-import { InputFiles } from '#grader/remembered/test-inputs';
 import { EDITION } from '#grader/catalogue/course';
+import { InputFiles } from '#grader/result-cache/test-inputs';
 import { findSolution } from '#grader/run/plan/solution';
 import type { GradeResults } from '#grader/run/results';
 import { breakReference } from '#grader/run/testing/broken-solution';

@@ -111,7 +111,7 @@ test('the editor suggests exactly the modules of the kit that the loader allows'
   const settings = files['.vscode/settings.json'] as Record<string, readonly string[]>;
   const excluded = new RegExp(settings['typescript.preferences.autoImportSpecifierExcludeRegexes']!.join('|'));
   const allowed = ['bytes', 'engine', 'engines/engine-backend', 'parts'];
-  const modules = [...allowed, 'engines/mem-engine', 'engines/level-files/crc32c', 'make-folder'];
+  const modules = [...allowed, 'engines/mem-engine', 'engines/conformance/expect', 'part-list'];
   expect(modules.filter((path) => !excluded.test(`typekv/kit/${path}`))).toEqual(allowed);
   expect(modules.filter((path) => isForSolutions(`#kit/${path}`))).toEqual(allowed);
 });

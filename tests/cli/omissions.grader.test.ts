@@ -30,10 +30,10 @@ const STAGES: readonly (readonly [missing: string, ...FunctionOfFile])[] = [
   ['the story and the report', 'grader/worker/run-task.ts', 'explain'],
   ['the story and the report', 'grader/run/explain/confirm.ts', 'explainTask'],
   ['the shrinking', 'harness/shrinking/shrink.ts', 'shrink'],
-  ['the search for a wrong call', 'grader/contracts/checked-solution.ts', 'CheckedSolution.prototype.run'],
-  ['the story', 'harness/report/story/explain-run.ts', 'explainRun'],
-  ['the guess', 'grader/guess/guess.ts', 'findSuspect'],
-  ['the guess', 'grader/guess/guesser.ts', 'guessTask'],
+  ['the search for a wrong call', 'grader/diagnosis/contracts/checked-solution.ts', 'CheckedSolution.prototype.run'],
+  ['the story', 'harness/report/story/from-trace/explain-run.ts', 'explainRun'],
+  ['the guess', 'grader/diagnosis/fault-localization/guess.ts', 'findSuspect'],
+  ['the guess', 'grader/diagnosis/fault-localization/guesser.ts', 'guessTask'],
   ['the check of earlier parts', 'grader/run/explain/earlier-parts.ts', 'EarlierParts.prototype.suspects'],
   ['the hints', 'grader/next/next-step.ts', 'nextStep'],
   ['the report', 'grader/output/report-data.ts', 'reportData'],
@@ -42,7 +42,7 @@ const STAGES: readonly (readonly [missing: string, ...FunctionOfFile])[] = [
   ['the marks for the editor', 'cli/grade/problems.ts', 'printProblems'],
 ];
 
-const STORY: FunctionOfFile = ['harness/report/story/explain-run.ts', 'explainRun'];
+const STORY: FunctionOfFile = ['harness/report/story/from-trace/explain-run.ts', 'explainRun'];
 const HINTS: FunctionOfFile = ['grader/next/next-step.ts', 'nextStep'];
 const SHRINKING: FunctionOfFile = ['harness/shrinking/shrink.ts', 'shrink'];
 const VIEW: FunctionOfFile = ['harness/report/failure-view.ts', 'failureView'];
@@ -112,7 +112,7 @@ describe('a grade', () => {
   });
 
   test('has the same points without the search for slips', async () => {
-    const { status, stdout } = await run([['grader/slips/find-slips.ts', 'findSlips']], GRADE);
+    const { status, stdout } = await run([['grader/diagnosis/javascript-slips/find-slips.ts', 'findSlips']], GRADE);
     expect(status).toBe(EXIT.pointsLost);
     expect(stdout).toContain('0 of 3 points');
     expect(stdout).toContain(lineAbout('the search for slips'));

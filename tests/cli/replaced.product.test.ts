@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
-import { REPLACED } from '#grader/remembered/running-code';
+import { REPLACED } from '#grader/result-cache/running-code';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { reader } from './testing/read-output';

@@ -9,10 +9,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
+import { mutatedFiles } from '#grader/mutants/inject-mutant';
+import { findMutants } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
 import type { GradeResults } from '#grader/run/results';
-import { mutatedFiles } from '#grader/zoo/inject-mutant';
-import { findMutants } from '#grader/zoo/mutants';
 import { writeCourse as writeFiles } from '#teach/own-tests/testing/sample-course';
 
 import { type Ended, ended } from './testing/run-typekv';

@@ -8,10 +8,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
+import { injectMutant } from '#grader/mutants/inject-mutant';
+import { findMutants } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
 import type { GradeResults, TestFailure } from '#grader/run/results';
-import { injectMutant } from '#grader/zoo/inject-mutant';
-import { findMutants } from '#grader/zoo/mutants';
 import { writeCourse as writeFiles } from '#teach/own-tests/testing/sample-course';
 
 import { ended } from './testing/run-typekv';

@@ -10,11 +10,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { editedPaths } from '#grader/mutants/edits';
+import { mutatedFiles } from '#grader/mutants/inject-mutant';
+import { findMutants } from '#grader/mutants/mutants';
 import { TYPESCRIPT_HOOK } from '#grader/root';
 import { partOf } from '#grader/run/gates';
-import { editedPaths } from '#grader/zoo/edits';
-import { mutatedFiles } from '#grader/zoo/inject-mutant';
-import { findMutants } from '#grader/zoo/mutants';
 import { purpose } from '#harness/simulation/choices/choices';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
 import { writeFiles } from '#server/system/files';

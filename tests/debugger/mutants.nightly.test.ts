@@ -7,20 +7,20 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import type { Explained, Opened, StepEvent } from '#cli/debug/messages';
 import { openingPosition } from '#browser/debugger/page/opening';
 import { WorkerSession } from '#browser/debugger/worker/session';
+import type { Explained, Opened, StepEvent } from '#cli/debug/messages';
 import { EDITION } from '#grader/catalogue/course';
-import { runTypekv } from '#tests/cli/testing/run-typekv';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
+import { injectMutant } from '#grader/mutants/inject-mutant';
+import { findMutants } from '#grader/mutants/mutants';
 import { readReplay } from '#grader/run/plan/replay-file';
 import { loaderFor } from '#grader/worker/run-task';
-import { injectMutant } from '#grader/zoo/inject-mutant';
-import { findMutants } from '#grader/zoo/mutants';
+import { isHeartbeat } from '#harness/trace/vocabulary';
 import { lengthenStacks } from '#harness/workers/lockdown';
 import { PART_FOLDERS } from '#kit/parts';
-import { isHeartbeat } from '#harness/trace/vocabulary';
+import { runTypekv } from '#tests/cli/testing/run-typekv';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-debugged-'));
 

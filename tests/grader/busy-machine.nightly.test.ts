@@ -8,16 +8,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
+import { injectMutant } from '#grader/mutants/inject-mutant';
+import { readKnownKills } from '#grader/mutants/known-kills';
+import { findMutants } from '#grader/mutants/mutants';
+import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
-import { runTests } from '#grader/run/run-tests';
 import { foldersFor } from '#grader/run/plan/solution';
+import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import { inDelete } from '#grader/run/testing/broken-solution';
-import { PROJECT_ROOT } from '#grader/root';
-import { injectMutant } from '#grader/zoo/inject-mutant';
-import { readKnownKills } from '#grader/zoo/known-kills';
-import { findMutants } from '#grader/zoo/mutants';
 
 jest.setTimeout(850_000);
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { EDITION } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testsOf } from '#grader/catalogue/suites';
-import { CheckedSolution } from '#grader/contracts/checked-solution';
+import { CheckedSolution } from '#grader/diagnosis/contracts/checked-solution';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import { newLoader } from '#grader/worker/run-task';
 import type { PartFolders } from '#grader/worker/task';

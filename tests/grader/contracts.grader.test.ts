@@ -6,11 +6,11 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { CONTRACTS } from '#grader/contracts/catalogue';
+import { CONTRACTS } from '#grader/diagnosis/contracts/catalogue';
 import { PROJECT_ROOT } from '#grader/root';
 import { COURSE_PARTS } from '#kit/parts';
-import { generateMutants } from '#tools/zoo/generated/generate';
-import { readHarmless } from '#tools/zoo/generated/harmless';
+import { generateMutants } from '#tools/mutation-testing/generated/generate';
+import { readHarmless } from '#tools/mutation-testing/generated/harmless';
 
 import { SECOND_SOLUTION, alarmsOf } from './contract-alarms';
 import { variedSolutions, withVariations } from './variations';

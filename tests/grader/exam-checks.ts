@@ -15,8 +15,8 @@ import { type SelectOptions, select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
 import type { PartFolders } from '#grader/worker/task';
-import type { BrokenClause } from '#harness/story/clue';
-import { differs } from '#harness/story/comparison';
+import type { BrokenClause } from '#harness/report/story/clue';
+import { differs } from '#harness/report/story/comparison';
 import type { Failure } from '#harness/verdict/verdict';
 import { decodeText } from '#kit/decode-text';
 

@@ -3,7 +3,7 @@
  * Method: change one line of the reference, and read what the questions about that change would print.
  */
 import { EDITION } from '#grader/catalogue/course';
-import { ANSWERS_AFTER_WRITE } from '#grader/contracts/exam-notes';
+import { ANSWERS_AFTER_WRITE } from '#grader/diagnosis/contracts/exam-notes';
 import type { FindBugQuestion, Key, NextStepQuestion } from '#grader/exam/exam';
 import { type Case, casesOf, passedRuns } from '#grader/exam/find-cases';
 import { changedExcerpt, markedExcerpt } from '#grader/exam/listing';
@@ -14,7 +14,7 @@ import { Trials } from '#grader/exam/trials';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
-import { withoutDetails } from '#harness/report/story/violation';
+import { withoutDetails } from '#harness/report/story/from-trace/violation';
 
 let pool: GradePool;
 beforeAll(() => void (pool = makePool(1)));

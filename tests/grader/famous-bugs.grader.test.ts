@@ -8,10 +8,10 @@ import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
+import { findMutants } from '#grader/mutants/mutants';
 import { type GradePool, makePool } from '#grader/run/make-pool';
-import { findMutants } from '#grader/zoo/mutants';
-import type { ZooResult } from '#tools/zoo/kill-mutant';
-import { killMutants } from '#tools/zoo/kill-mutants';
+import type { ZooResult } from '#tools/mutation-testing/kill-mutant';
+import { killMutants } from '#tools/mutation-testing/kill-mutants';
 
 /** For each test, the mutants that it finds. Each has the source of the bug, or of the rule that it breaks. */
 const FAMOUS_BUGS: Readonly<Record<string, readonly (readonly [mutant: string, source: string])[]>> = {

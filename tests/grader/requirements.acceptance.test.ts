@@ -8,10 +8,10 @@ import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
+import { type Mutant, findMutants } from '#grader/mutants/mutants';
 import { makePool } from '#grader/run/make-pool';
-import { type Mutant, findMutants } from '#grader/zoo/mutants';
-import type { ZooResult } from '#tools/zoo/kill-mutant';
-import { killMutants } from '#tools/zoo/kill-mutants';
+import type { ZooResult } from '#tools/mutation-testing/kill-mutant';
+import { killMutants } from '#tools/mutation-testing/kill-mutants';
 
 import { PAGES, type RequirementKill, readRequirements } from './requirements';
 

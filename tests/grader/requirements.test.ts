@@ -8,10 +8,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { decodeText } from '#kit/decode-text';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
+import { readKnownKills } from '#grader/mutants/known-kills';
 import { PROJECT_ROOT } from '#grader/root';
-import { readKnownKills } from '#grader/zoo/known-kills';
+import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
 
 import { type PageSentence, pageSentences } from './page-sentences';

@@ -2,7 +2,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
-import type { KnownKill, KnownKills } from '#grader/zoo/known-kills';
+import type { KnownKill, KnownKills } from '#grader/mutants/known-kills';
 import { decodeText } from '#kit/decode-text';
 
 import type { PageSentence } from './page-sentences';
@@ -115,7 +115,7 @@ function problemsOfEntry(requirement: Requirement, known: Known, next: PageSente
 function problemsOfNames({ tests, mutants }: Graded, known: Known): string[] {
   return [
     ...(tests.length === 0 ? ['its entry names no test. Name one, or say "notGraded" and why.'] : []),
-    ...(mutants.length === 0 ? ['its entry names no mutant. Name one, or write one into grader/zoo.'] : []),
+    ...(mutants.length === 0 ? ['its entry names no mutant. Name one, or write one into grader/mutants.'] : []),
     ...tests
       .filter((id) => !known.tests.has(id))
       .map((id) => `there is no graded test ${id} in this lab. Name another one.`),

@@ -6,11 +6,11 @@
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
+import { readMutantsFile } from '#grader/mutants/mutants-file';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
-import { runTests } from '#grader/run/run-tests';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
-import { readMutantsFile } from '#grader/zoo/mutants-file';
+import { runTests } from '#grader/run/run-tests';
 import { LABS, PARTS } from '#kit/parts';
 
 import { chooseNight, sample } from './rotation';

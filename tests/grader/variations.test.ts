@@ -1,7 +1,7 @@
 /** Goal: an edit of the reference that breaks a variation is noticed without grading anything. */
 import { join } from 'node:path';
 
-import { readMutantsFile } from '#grader/zoo/mutants-file';
+import { readMutantsFile } from '#grader/mutants/mutants-file';
 
 import { VARIATIONS, combinations, variedFiles } from './variations';
 

@@ -1,5 +1,5 @@
 /**
- * Correct solutions that differ from the reference. Each variation in `variations/<folder>/` uses a freedom that the
+ * Correct solutions that differ from the reference. Each variation in `variations/<folder>/` makes a choice that the
  * page of its part gives. Each folder in `designs/<folder>/` is a whole solution of a part, with another design.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -8,16 +8,16 @@ import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
+import { designFiles, designWith, designsOf, inPlaceOfReference } from '#grader/mutants/designs';
+import { type Edit, applyEdits, editedPaths } from '#grader/mutants/edits';
+import type { Files } from '#grader/mutants/files';
+import { referenceFiles } from '#grader/mutants/inject-mutant';
+import { readMutantsFolder } from '#grader/mutants/mutants-file';
 import type { GradePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
-import { runTests } from '#grader/run/run-tests';
 import { foldersFor } from '#grader/run/plan/solution';
+import { runTests } from '#grader/run/run-tests';
 import type { PartFolders } from '#grader/worker/task';
-import { designFiles, designWith, designsOf, inPlaceOfReference } from '#grader/zoo/designs';
-import { type Edit, applyEdits, editedPaths } from '#grader/zoo/edits';
-import type { Files } from '#grader/zoo/files';
-import { referenceFiles } from '#grader/zoo/inject-mutant';
-import { readMutantsFolder } from '#grader/zoo/mutants-file';
 import { COURSE_PARTS, PART_FOLDERS } from '#kit/parts';
 import { writeFiles } from '#server/system/files';
 

@@ -5,11 +5,11 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { injectMutant } from '#grader/mutants/inject-mutant';
+import { readMutantsFolder } from '#grader/mutants/mutants-file';
+import { PROJECT_ROOT } from '#grader/root';
 import { needing } from '#harness/testing/missing-programs';
 import { freePorts } from '#server/supervisor/free-ports';
-import { PROJECT_ROOT } from '#grader/root';
-import { injectMutant } from '#grader/zoo/inject-mutant';
-import { readMutantsFolder } from '#grader/zoo/mutants-file';
 import { SqlServerError, SqlClient } from '#sql/protocol/sql-client';
 
 import { ended, runTypekv, startTypekv } from '../cli/testing/run-typekv';

@@ -141,7 +141,7 @@ export const WALKS: readonly Walk[] = [
 /** The pages and sections that `WALKS` lacks, each with the test that runs its commands, or the reason why none can. */
 export const NOT_WALKED: Readonly<Record<string, string>> = {
   'CONTRIBUTING.md': 'its commands run the checks of CI',
-  'grader/zoo/README.md': "its commands change the checkout, and need a contributor's edit",
+  'grader/mutants/README.md': "its commands change the checkout, and need a contributor's edit",
   'tools/stubs/README.md': "its commands change the checkout, and need a contributor's edit",
   'docs/cluster-operation.md#several-machines': 'tests/operations/several-machines.product.test.ts',
   'docs/exam.md': 'tests/cli/exam.nightly.test.ts, because each sheet takes several seconds',

@@ -3,13 +3,13 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
+import { injectMutant } from '#grader/mutants/inject-mutant';
+import { type Mutant, findMutants } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
-import { injectMutant } from '#grader/zoo/inject-mutant';
-import { type Mutant, findMutants } from '#grader/zoo/mutants';
 import { assert } from '#kit/assert';
 import { COURSE_PARTS } from '#kit/parts';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
-import { evenSample } from '#tools/zoo/explanations/choose-mutants';
+import { evenSample } from '#tools/mutation-testing/explanations/choose-mutants';
 
 import { TICKS_PER_SECOND, sampleTree } from './process-tree';
 

@@ -1,5 +1,6 @@
 import { relative } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
@@ -8,15 +9,15 @@ import { printError } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { EDITION } from '#grader/catalogue/course';
 import { testsOf } from '#grader/catalogue/suites';
+import { editedPaths } from '#grader/mutants/edits';
+import { readKnownKills } from '#grader/mutants/known-kills';
+import { type Mutant, findMutants } from '#grader/mutants/mutants';
+import { saveMutant } from '#grader/mutants/mutants-file';
 import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
-import { editedPaths } from '#grader/zoo/edits';
-import { readKnownKills } from '#grader/zoo/known-kills';
-import { type Mutant, findMutants } from '#grader/zoo/mutants';
-import { saveMutant } from '#grader/zoo/mutants-file';
-import { agreesWithLabels, judge, printLabels } from '#tools/zoo/check-labels';
-import { measureDrafts } from '#tools/zoo/drafts/drafts-command';
+import { agreesWithLabels, judge, printLabels } from '#tools/mutation-testing/check-labels';
+import { measureDrafts } from '#tools/mutation-testing/drafts/drafts-command';
 import {
   HALVES,
   type Half,
@@ -24,19 +25,19 @@ import {
   evenSample,
   halfWith,
   readMutants,
-} from '#tools/zoo/explanations/choose-mutants';
-import { explainMutant } from '#tools/zoo/explanations/explain-mutant';
-import { measureExplanations } from '#tools/zoo/explanations/measure-explanations';
-import { printExplanation, printExplanations } from '#tools/zoo/explanations/print-explanations';
-import { type GradingFlags, gradeGenerated } from '#tools/zoo/generated/generated-command';
-import { importMutant } from '#tools/zoo/import-mutant';
-import type { ZooResult } from '#tools/zoo/kill-mutant';
-import { killMutants } from '#tools/zoo/kill-mutants';
-import { printAll } from '#tools/zoo/print-all';
-import { printShrinking, printUse, printZoo, printZooResult } from '#tools/zoo/print-zoo';
-import { type Rename, rebaseZoo } from '#tools/zoo/rebase-command';
-import { courseParts, selectMutants, selectSuites } from '#tools/zoo/select-mutants';
-import { parseShard, takeShard } from '#tools/zoo/shard';
+} from '#tools/mutation-testing/explanations/choose-mutants';
+import { explainMutant } from '#tools/mutation-testing/explanations/explain-mutant';
+import { measureExplanations } from '#tools/mutation-testing/explanations/measure-explanations';
+import { printExplanation, printExplanations } from '#tools/mutation-testing/explanations/print-explanations';
+import { type GradingFlags, gradeGenerated } from '#tools/mutation-testing/generated/generated-command';
+import { importMutant } from '#tools/mutation-testing/import-mutant';
+import type { ZooResult } from '#tools/mutation-testing/kill-mutant';
+import { killMutants } from '#tools/mutation-testing/kill-mutants';
+import { printAll } from '#tools/mutation-testing/print-all';
+import { printShrinking, printUse, printZoo, printZooResult } from '#tools/mutation-testing/print-zoo';
+import { type Rename, rebaseZoo } from '#tools/mutation-testing/rebase-command';
+import { courseParts, selectMutants, selectSuites } from '#tools/mutation-testing/select-mutants';
+import { parseShard, takeShard } from '#tools/mutation-testing/shard';
 
 interface ZooFlags extends GradingFlags {
   readonly update?: boolean;

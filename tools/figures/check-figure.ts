@@ -1,8 +1,8 @@
 /** The rules that every figure keeps, and its agreement with the text of its lesson. */
-import { bandStarts, boxesAt } from '#harness/story/boxes';
-import { type Figure, playsByItself } from '#harness/story/figure';
-import { BANDS_MAX } from '#harness/story/html/figure-style';
-import { bundleMessages } from '#harness/story/routes';
+import { bandStarts, boxesAt } from '#harness/report/story/boxes';
+import { type Figure, playsByItself } from '#harness/report/story/figure';
+import { BANDS_MAX } from '#harness/report/story/html/figure-style';
+import { bundleMessages } from '#harness/report/story/routes';
 import {
   ACTORS_MAX,
   type ActorState,
@@ -11,7 +11,7 @@ import {
   STEPS_MAX,
   type Step,
   type Story,
-} from '#harness/story/story';
+} from '#harness/report/story/story';
 
 /** A longer label does not fit on a phone. */
 const LABEL_MAX = 32;

@@ -2,7 +2,6 @@
  * Draws the step of a figure's question as an SVG file, for Markdown. A Git host shows such a file without a style
  * sheet of the page and without HTML, so this file lays out the same boxes and arrows as the page does.
  */
-import { TOKENS } from '#harness/look/tokens';
 import {
   type Box,
   bandStarts,
@@ -15,13 +14,14 @@ import {
   regionFacts,
   rowLabels,
   shelfOf,
-} from '#harness/story/boxes';
-import { type Figure, stillStep } from '#harness/story/figure';
-import { escapeMarkup } from '#harness/story/html/escape';
-import { ICONS } from '#harness/story/html/markup';
-import { TIPS } from '#harness/story/html/render-messages';
-import { type Route, planRoutes } from '#harness/story/routes';
-import type { Cell, RegionState, Step } from '#harness/story/story';
+} from '#harness/report/story/boxes';
+import { type Figure, stillStep } from '#harness/report/story/figure';
+import { escapeMarkup } from '#harness/report/story/html/escape';
+import { ICONS } from '#harness/report/story/html/markup';
+import { TIPS } from '#harness/report/story/html/render-messages';
+import { type Route, planRoutes } from '#harness/report/story/routes';
+import type { Cell, RegionState, Step } from '#harness/report/story/story';
+import { TOKENS } from '#harness/theme/tokens';
 
 import { Drawing, type Frame, estimateWidth, wrap } from './drawing';
 

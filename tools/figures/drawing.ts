@@ -1,5 +1,5 @@
 /** Shapes and texts of SVG. A colour is the name of a variable of `TOKENS`, so a picture follows the reader's theme. */
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 
 export interface Frame {
   readonly x: number;

@@ -6,8 +6,8 @@ import { DOCUMENTS } from '#cli/docs/navigation';
 import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
-import { stillStep } from '#harness/story/figure';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { stillStep } from '#harness/report/story/figure';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 
 import { FIGURES_FOLDER, differencesFromLessons, figureMarkdown, freePlayRun, readFigure } from './figure-files';
 import { SCENE_FILES } from './run-scene';

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { freeRunId } from '#grader/scenarios/free-run/free-run-size';
-import { type Figure, stillStep } from '#harness/story/figure';
-import { answerTo } from '#harness/story/html/render-figure';
-import type { Story } from '#harness/story/story';
+import { type Figure, stillStep } from '#harness/report/story/figure';
+import { answerTo } from '#harness/report/story/html/render-figure';
+import type { Story } from '#harness/report/story/story';
 import { decodeText } from '#kit/decode-text';
 import { TYPEKV_PARTS, lessonFiles } from '#kit/parts';
 

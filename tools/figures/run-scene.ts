@@ -2,9 +2,9 @@ import { createRequire } from 'node:module';
 import { basename, join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import type { Figure } from '#harness/report/story/figure';
+import type { Story } from '#harness/report/story/story';
 import { runScenario } from '#harness/scenario/run-scenario';
-import type { Figure } from '#harness/story/figure';
-import type { Story } from '#harness/story/story';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { TYPEKV_FOLDERS } from '#kit/parts';
 import { treeFiles } from '#server/system/list-files';

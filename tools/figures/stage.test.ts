@@ -1,7 +1,7 @@
 /** Goal: a scene cannot say what its run has not shown. Method: record small scenes over a counter. */
+import type { Figure } from '#harness/report/story/figure';
+import { statesAfterSteps } from '#harness/report/story/story';
 import type { ScenarioContext } from '#harness/scenario/context';
-import type { Figure } from '#harness/story/figure';
-import { statesAfterSteps } from '#harness/story/story';
 
 import { checkFigure, compareWithLesson } from './check-figure';
 import { Stage } from './stage';

@@ -1,7 +1,7 @@
+import type { Figure } from '#harness/report/story/figure';
+import type { Actor, ActorState, Cell, Choice, Step, Story, StoryMessage } from '#harness/report/story/story';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { ModuleScope } from '#harness/simulation/code-source';
-import type { Figure } from '#harness/story/figure';
-import type { Actor, ActorState, Cell, Choice, Step, Story, StoryMessage } from '#harness/story/story';
 
 import { numbersIn, shownTexts } from './check-figure';
 

@@ -30,8 +30,8 @@ const SIMULATED = [
 ];
 
 const NOT_SIMULATED = [
-  'kit/engines/level-engine.ts',
-  'kit/engines/level-engine.test.ts',
+  'server/leveldb/level-engine.ts',
+  'kit/engines/mem-engine.test.ts',
   'reference/lab1/raw-api.test.ts',
   'server/grpc/server.ts',
   'sql/server.ts',

@@ -24,7 +24,7 @@ const ORDER = {
     'assemble-policies',
     'assemble-store',
   ],
-  server: ['system', 'grpc', 'directory', 'connect', 'store-process', 'supervisor'],
+  server: ['system', 'leveldb', 'grpc', 'directory', 'connect', 'store-process', 'supervisor'],
   harness: [
     'language',
     'typescript',
@@ -36,8 +36,7 @@ const ORDER = {
     'shrinking',
     'exploration',
     'workers',
-    'look',
-    'story',
+    'theme',
     'report',
   ],
 };

@@ -23,7 +23,6 @@ import { PROJECT_ROOT } from '#grader/root';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { decodeText } from '#kit/decode-text';
 
-import { recordAnchors } from '../site/old-links/released-anchors';
 import { CheckoutProgram } from './checkout-program';
 import { commandNames } from './command-names';
 import { ExportedNames } from './exported-names';
@@ -84,7 +83,6 @@ async function record(revision: string, folder: string): Promise<string> {
   recordNames(release, names);
   recordFingerprints(new Map([...releaseCommits(), [release, commit]]), folder);
   addComments([...filesBelow(join(root, 'labs')), ...filesBelow(join(root, 'reference'))]);
-  await recordAnchors(PROJECT_ROOT, publishedPages(commit, root));
   return join(RELEASED_FILES.root, release);
 }
 
@@ -96,13 +94,6 @@ function releaseName(commit: string): string {
   if (commits.has(version))
     throw new Error(`Version ${version} was released from ${commits.get(version)}. Set a new version in package.json.`);
   return version;
-}
-
-/** The text of each Markdown file that has a page in the site, by its path. */
-function publishedPages(commit: string, root: string): Map<string, string> {
-  const files = git('ls-tree', '-r', '--name-only', commit).toString().split('\n');
-  const pages = files.filter((file) => /^(?:docs\/.*|(?!README)[A-Z]+)\.md$/.test(file));
-  return new Map(pages.map((file) => [file, decodeText(readFileSync(join(root, file)))]));
 }
 
 function git(...words: string[]): Buffer {

@@ -11,13 +11,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 
-import { decodeEntities } from '#grader/next/markdown';
 import { EXIT } from '#cli/exit-codes';
+import { injectMutant } from '#grader/mutants/inject-mutant';
+import { type Mutant, findMutants } from '#grader/mutants/mutants';
+import { decodeEntities } from '#grader/next/markdown';
 import { PROJECT_ROOT } from '#grader/root';
 import { STRICT_VARIABLE } from '#grader/run/explain/omissions';
 import { UsageError } from '#grader/usage-error';
-import { injectMutant } from '#grader/zoo/inject-mutant';
-import { type Mutant, findMutants } from '#grader/zoo/mutants';
 import { decodeText } from '#kit/decode-text';
 import { copyFiles, discardFiles, makeTemporaryFolder, writeFiles } from '#server/system/files';
 import { treeFiles } from '#server/system/list-files';

@@ -15,7 +15,6 @@ import { BrokenDocs } from './broken-docs';
 import { type Generators, UNCACHED } from './cache/generators';
 import { FREE_PLAY_PAGE, figureAssets } from './figures';
 import { type Highlighter, codeHighlighter } from './markdown';
-import { redirectPages } from './old-links/redirects';
 import { type Library, readDocuments } from './read-documents';
 import { playgroundPage } from './playground/playground-page';
 import { pageRenderers } from './render-pages';
@@ -98,7 +97,7 @@ export async function buildSite(options: BuildOptions): Promise<number> {
   const playground = await site.playgroundFiles();
   progress?.('Writing the pages');
   // The pages come last, because a browser may already wait for one of them.
-  writeSite(output, new Map([...assets, ...playground, ...pages, ...redirectPages(library.moves)]));
+  writeSite(output, new Map([...assets, ...playground, ...pages]));
   return pages.size;
 }
 

@@ -1,8 +1,9 @@
 import { type PageEdition, pageFor } from '#cli/docs/edition-page';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 import { RENAMED_EXPORTS } from '#releases/first-release';
 import { codeCell, htmlTable } from '#teach/markdown/html-table';
 import type { Markdown, Token } from '#teach/markdown/markdown-types';
+
 import type { Generators } from './cache/generators';
 import { figureHtml } from './figures';
 import { ILLUSTRATIONS } from './layout/illustrations';

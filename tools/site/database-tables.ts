@@ -1,5 +1,5 @@
 /** The tables that the pages on the cluster and on SQL take from the code. */
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 import { METRICS } from '#server/store-process/prometheus-text';
 import { FUNCTIONS_BY_SUBJECT } from '#sql/expressions/functions/call-function';
 import { IGNORED } from '#sql/parser/ignored';

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 
 import * as ts from 'typescript';
 
-import { decodeText } from '#kit/decode-text';
 import { PROJECT_ROOT } from '#grader/root';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
+import { decodeText } from '#kit/decode-text';
 import { cell, codeCell, htmlTable } from '#teach/markdown/html-table';
 
 import { withValues } from './type-values';

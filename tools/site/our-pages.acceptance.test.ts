@@ -15,7 +15,6 @@ import { PROJECT_ROOT } from '#grader/root';
 import { PARTS } from '#kit/parts';
 
 import { buildSite } from './build-site';
-import { readReleasedAnchors } from './old-links/released-anchors';
 import { PLAIN } from './small-project';
 
 const output = mkdtempSync(join(tmpdir(), 'typekv-site-'));
@@ -56,22 +55,6 @@ test.each(CATALOGUE.map((test) => [test.id, test.docsAnchor, test.part]))(
     expect(properties).toContain(`<h3 id="${anchor}">`);
   },
 );
-
-test('every released anchor is on its page, or leads to a heading of another page', () => {
-  const html = (path: string): string => readFileSync(join(output, path), 'utf8');
-  const lost = [...readReleasedAnchors(PROJECT_ROOT)]
-    .filter(([file]) => DOCUMENTS.includes(file) && file.startsWith('docs/'))
-    .flatMap(([file, anchors]) => {
-      const text = html(outputPath(file));
-      const isFound = (anchor: string): boolean => {
-        const [, page, moved] = new RegExp(`<a id="${anchor}" href="([^"#]*)#([^"]*)" data-moved`).exec(text) ?? [];
-        if (page === undefined) return text.includes(` id="${anchor}"`);
-        return new RegExp(`<h\\d id="${moved}"`).test(html(join(outputPath(file), '..', page)));
-      };
-      return anchors.filter((anchor) => !isFound(anchor)).map((anchor) => `${file}#${anchor}`);
-    });
-  expect(lost).toEqual([]);
-});
 
 const ANCHORS = PROPERTIES.flatMap(([, { anchor }]) => (typeof anchor === 'string' ? anchor : Object.values(anchor)));
 

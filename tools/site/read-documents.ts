@@ -14,7 +14,6 @@ import { checkBlocks, checkInterfaces } from './check-blocks';
 import { checkExcerpts } from './check-excerpts';
 import { resolveLinks } from './links';
 import { type Highlighter, makeMarkdown } from './markdown';
-import { type Move, checkMoves, hasPlace, readMoves } from './old-links/moves';
 
 /** All input from which the pages are rendered. */
 export interface Library {
@@ -24,8 +23,6 @@ export interface Library {
   readonly published: readonly Document[];
   /** Source files that the documents link to. */
   readonly sources: readonly string[];
-  /** The moved headings and pages whose new places are published. */
-  readonly moves: readonly Move[];
   /** The problems that are found quickly. */
   readonly problems: readonly Problem[];
   /** Finds the remaining problems. */
@@ -51,20 +48,16 @@ export async function readDocuments(options: ReadOptions): Promise<Library> {
   const all = [...published, ...alsoChecked.map(read)];
   const documents = new Map(all.map((document) => [document.file, document]));
   const links = all.map((document) => resolveLinks(document, { root, documents, published: new Set(found.published) }));
-  const moves = readMoves(root, published);
-  const isComplete = edition.kind === 'checkout' && edition.reference?.size !== 0;
   return {
     markdown,
     generators,
     published,
     sources: [...new Set(links.flatMap(({ sources }) => sources))].sort(),
-    moves: moves.filter(({ to }) => hasPlace(published, to)),
     problems: [
       ...found.problems,
       ...all.flatMap(checkBlocks),
       ...all.flatMap((document) => checkExcerpts(document, root)),
       ...links.flatMap(({ problems }) => problems),
-      ...(isComplete ? checkMoves(root, published, moves) : []),
     ],
     furtherProblems: () => all.flatMap((document) => checkInterfaces(document, generators)),
   };

@@ -5,14 +5,13 @@ import type { PageEdition } from '#cli/docs/edition-page';
 import { outputPath, sourcePath } from '#cli/docs/output-path';
 import { pageTemplate, type SidebarGroup } from '#cli/docs/page-template';
 import { OWN_FILE } from '#cli/docs/project-site';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 import { decodeText } from '#kit/decode-text';
 import { TYPEKV_PARTS } from '#kit/parts';
 import type { Document } from '#teach/markdown/document';
 import type { Markdown } from '#teach/markdown/markdown-types';
 
 import { LANGUAGES } from './markdown';
-import { withOldAnchors } from './old-links/redirects';
 import type { Library } from './read-documents';
 import { PLAYGROUND_PAGE, linkTo } from './sidebar';
 
@@ -23,11 +22,11 @@ export function pageRenderers(
   root: string,
   edition: PageEdition,
 ): Map<string, () => string> {
-  const { markdown, published, sources, moves } = library;
+  const { markdown, published, sources } = library;
   const links = published.map(linkTo);
   const hasPlayground = sidebar.some((group) => group.links.some(({ page }) => page === PLAYGROUND_PAGE));
   const renderDocument = (document: Document, i: number): string => {
-    const html = withOldAnchors(markdown.renderer.render(document.tokens, markdown.options, {}), document.file, moves);
+    const html = markdown.renderer.render(document.tokens, markdown.options, {});
     const { title, headings } = document;
     const page = outputPath(document.file);
     const body = hasPlayground ? withPlaygroundLink(html, page) : html;

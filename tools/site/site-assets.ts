@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { withLicences } from '#grader/output/licence-notices';
-import { FRAME_STYLE, HEAD_SCRIPT } from '#harness/look/frame';
+import { FRAME_STYLE, HEAD_SCRIPT } from '#harness/theme/frame';
 import { decodeText } from '#kit/decode-text';
 
 /** Our own assets, from `assets/`. */

@@ -1,11 +1,11 @@
 import { fit, textWidth } from '#browser/debugger/page/text-width';
 import { colorOfRole } from '#browser/report/palette';
-import { escapeMarkup } from '#harness/story/html/escape';
 import { type ActorTimeline, type TimelineSpan, peerExists } from '#harness/report/model/actor-timelines';
+import { isEndOfRun } from '#harness/report/model/event-data';
 import { shortLabel, type Transmission } from '#harness/report/model/messages';
 import { describeOperation, type ObservedOperation } from '#harness/report/model/operations';
 import { STEP_LENGTH } from '#harness/report/model/step-axis';
-import { isEndOfRun } from '#harness/report/model/event-data';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 
 import { classOfMessage, familyOf } from './family';
 import type { Geometry, Lane } from './lanes';

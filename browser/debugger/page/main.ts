@@ -3,7 +3,7 @@ import { enableTabs } from '#browser/report/controls';
 import { button, byId } from '#browser/report/element';
 import { START_ID, WORKER_ID } from '#cli/debug/html/ids';
 import type { DebuggedRun, FromDebugger, NamedFile } from '#cli/debug/messages';
-import { THEME_EVENT } from '#harness/look/theme';
+import { THEME_EVENT } from '#harness/theme/theme';
 
 import { ChoiceBar } from './choice-bar';
 import { WorkerConnection, type DebuggerThread } from './connection';

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { ByHand } from '#browser/debugger/testing/by-hand';
+import { injectMutant } from '#grader/mutants/inject-mutant';
+import { findMutants } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
-import { injectMutant } from '#grader/zoo/inject-mutant';
-import { findMutants } from '#grader/zoo/mutants';
 import { lengthenStacks } from '#harness/workers/lockdown';
 
 beforeAll(lengthenStacks);

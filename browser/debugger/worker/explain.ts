@@ -11,7 +11,7 @@ import { failureView } from '#harness/report/failure-view';
 import type { ReportEvent } from '#harness/report/report-data';
 import { reportEvents } from '#harness/report/report-events';
 import { reportFault } from '#harness/report/report-fault';
-import { explainRun } from '#harness/report/story/explain-run';
+import { explainRun } from '#harness/report/story/from-trace/explain-run';
 import type { TraceEvent } from '#harness/trace/trace';
 
 import type { SteppedRun } from './stepped-run';

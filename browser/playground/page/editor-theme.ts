@@ -7,7 +7,7 @@ import { CODE_KINDS } from './code-kinds';
 /** It is translucent, because the selection is drawn below it. */
 const ACTIVE_LINE = 'color-mix(in srgb, var(--ink) 5%, transparent)';
 
-/** The colours are the variables of `harness/look/tokens.ts`. */
+/** The colours are the variables of `harness/theme/tokens.ts`. */
 const LOOK = EditorView.theme({
   '&': { height: '100%', color: 'var(--ink)', backgroundColor: 'var(--card)', fontSize: '0.875rem' },
   '&.cm-focused': { outline: 'none' },

@@ -5,7 +5,7 @@ import type { TestResult } from '#grader/run/results';
 import { type FailureView, failureView } from '#harness/report/failure-view';
 import { renderView } from '#harness/report/html/render-view';
 import type { FailureReport } from '#harness/report/report-data';
-import { renderStory } from '#harness/story/html/render-story';
+import { renderStory } from '#harness/report/story/html/render-story';
 import { quantity } from '#kit/quantity';
 import { visibleText } from '#kit/visible-text';
 

@@ -2,7 +2,7 @@ import type { DebuggedRun } from '#cli/debug/messages';
 import type { Precompiled } from '#cli/debug/precompiled';
 import type { PartResult, TestResult } from '#grader/run/results';
 import type { FailureReport, HelpLevel } from '#harness/report/report-data';
-import type { Story } from '#harness/story/story';
+import type { Story } from '#harness/report/story/story';
 
 /** Text files by path. */
 export type Files = Readonly<Record<string, string>>;

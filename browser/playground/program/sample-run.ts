@@ -1,7 +1,7 @@
 import type { GradePool } from '#grader/run/make-pool';
 import type { TestRun } from '#grader/run/test-run';
 import type { PartFolders } from '#grader/worker/task';
-import { passedStory } from '#harness/report/story/passed-story';
+import { passedStory } from '#harness/report/story/from-trace/passed-story';
 import { visibleTexts } from '#kit/visible-text';
 
 import type { PassedRun } from './interface';

@@ -1,6 +1,6 @@
 import type { DebuggedRun } from '#cli/debug/messages';
-import { jsonForScript } from '#harness/story/html/escape';
 import { standalonePage } from '#harness/report/html/standalone-page';
+import { jsonForScript } from '#harness/report/story/html/escape';
 
 import { OWN_LAB, STORES, TOOLS, body } from './body';
 import { START_ID, WORKER_ID } from './ids';

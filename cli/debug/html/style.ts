@@ -1,7 +1,7 @@
-import { FRAME_STYLE } from '#harness/look/frame';
-import { TRACE_COLORS } from '#harness/look/trace-colors';
-import { FIGURE_STYLE } from '#harness/story/html/figure-style';
-import { STORY_STYLE } from '#harness/story/html/style';
+import { FIGURE_STYLE } from '#harness/report/story/html/figure-style';
+import { STORY_STYLE } from '#harness/report/story/html/style';
+import { FRAME_STYLE } from '#harness/theme/frame';
+import { TRACE_COLORS } from '#harness/theme/trace-colors';
 
 /** The style sheet of the debugger. */
 export const STYLE = `${FRAME_STYLE}${TRACE_COLORS}${STORY_STYLE}${FIGURE_STYLE}

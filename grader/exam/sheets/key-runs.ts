@@ -6,8 +6,8 @@ import type { ExamWithQuestions, LineChange } from '#grader/exam/exam';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
 import { shellCommand } from '#grader/shell-command';
 import { decodeText } from '#kit/decode-text';
-import { makeFolder } from '#kit/engines/make-folder';
 import { removeFolder } from '#server/system/files';
+import { makeFolder } from '#server/system/make-folder';
 
 import { inSheetOrder } from './sheet';
 

@@ -1,9 +1,9 @@
 /** The page that the examiner gets. */
 import type { ExamQuestion, LineChange } from '#grader/exam/exam';
-import { escapeMarkup } from '#harness/story/html/escape';
-import { sentence } from '#harness/story/html/markup';
-import { renderCodeLine } from '#harness/story/html/render-clue';
-import { renderPaperSentences } from '#harness/story/html/render-paper';
+import { escapeMarkup } from '#harness/report/story/html/escape';
+import { sentence } from '#harness/report/story/html/markup';
+import { renderCodeLine } from '#harness/report/story/html/render-clue';
+import { renderPaperSentences } from '#harness/report/story/html/render-paper';
 
 import { type Addressee, renderPage, withShortTexts } from './paper';
 import { QUESTION_POINTS, SHEET_POINTS, type SheetContent, inSheetOrder, renderDetails, renderHeading } from './sheet';

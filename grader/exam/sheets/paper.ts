@@ -3,7 +3,7 @@
  * does not depend on the content. Only a browser knows how texts wrap, so a script scales content that is too long.
  */
 import { standalonePage } from '#harness/report/html/standalone-page';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 
 import { EXAM_STYLE } from './style';
 

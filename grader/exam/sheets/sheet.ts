@@ -1,9 +1,9 @@
 /** The two pages that a student gets. They use no `key` of a question, and not the seed, which would give the keys. */
 import type { Details, ExamQuestion, ExamWithQuestions, Listing } from '#grader/exam/exam';
-import { escapeMarkup } from '#harness/story/html/escape';
-import { sentence } from '#harness/story/html/markup';
-import { renderCodeLine } from '#harness/story/html/render-clue';
-import { renderPaperStory } from '#harness/story/html/render-paper';
+import { escapeMarkup } from '#harness/report/story/html/escape';
+import { sentence } from '#harness/report/story/html/markup';
+import { renderCodeLine } from '#harness/report/story/html/render-clue';
+import { renderPaperStory } from '#harness/report/story/html/render-paper';
 
 import { type Addressee, renderPage, withShortTexts } from './paper';
 

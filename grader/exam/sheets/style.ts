@@ -1,6 +1,6 @@
-import { FRAME_STYLE } from '#harness/look/frame';
-import { PAPER_STYLE } from '#harness/story/html/render-paper';
-import { STORY_STYLE } from '#harness/story/html/style';
+import { PAPER_STYLE } from '#harness/report/story/html/render-paper';
+import { STORY_STYLE } from '#harness/report/story/html/style';
+import { FRAME_STYLE } from '#harness/theme/frame';
 
 /** The style sheet of sheets and keys. A page is as wide as A4 and as high as Letter, without their margins. */
 export const EXAM_STYLE = `${FRAME_STYLE}${STORY_STYLE}${PAPER_STYLE}

@@ -2,7 +2,7 @@
  * Goal: a failure names an earlier part only if that part can have caused it. Method: grade copies of the reference.
  */
 import { EDITION } from '#grader/catalogue/course';
-import { RememberedResults } from '#grader/remembered/remembered-results';
+import { RememberedResults } from '#grader/result-cache/remembered-results';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';

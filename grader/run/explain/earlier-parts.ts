@@ -1,7 +1,7 @@
 import type { Course } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { findTask } from '#grader/next/task-section';
-import type { RememberedResults } from '#grader/remembered/remembered-results';
+import type { RememberedResults } from '#grader/result-cache/remembered-results';
 import { failedClause, testResult } from '#grader/run/collect';
 import type { GradePool } from '#grader/run/make-pool';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
@@ -10,7 +10,7 @@ import type { TestResult } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import type { PartFolders } from '#grader/worker/task';
-import { type Place, clauseText } from '#harness/story/clue';
+import { type Place, clauseText } from '#harness/report/story/clue';
 import type { Part } from '#kit/parts';
 
 import type { FailureKind } from './basic-first';

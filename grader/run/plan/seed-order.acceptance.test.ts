@@ -7,13 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
-import type { PartFolders, SeedsResult } from '#grader/worker/task';
-import { injectMutant } from '#grader/zoo/inject-mutant';
-import { findMutants } from '#grader/zoo/mutants';
-import { combineHashes } from '#harness/trace/hash';
+import { injectMutant } from '#grader/mutants/inject-mutant';
+import { findMutants } from '#grader/mutants/mutants';
 import { type GradePool, makePool } from '#grader/run/make-pool';
-import { type PlannedTest, select } from './plan';
 import { runTests } from '#grader/run/run-tests';
+import type { PartFolders, SeedsResult } from '#grader/worker/task';
+import { combineHashes } from '#harness/trace/hash';
+
+import { type PlannedTest, select } from './plan';
 import { foldersFor } from './solution';
 const folder = mkdtempSync(join(tmpdir(), 'typekv-order-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -2,7 +2,7 @@
  * A message or a `match` makes a claim about one term. A false claim breaks a property of Raft only in rare schedules,
  * so these checks compare each claim with the history of its term. They demand no message, and no progress.
  */
-import { knownTerm, lastPosition } from '#grader/contracts/lab2a/log-facts';
+import { knownTerm, lastPosition } from '#grader/diagnosis/contracts/lab2a/log-facts';
 import { hasWrongEntry } from '#harness/checkers/raft/harm';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';

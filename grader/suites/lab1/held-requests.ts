@@ -2,7 +2,7 @@
  * Goal: a request that shares the work of another one is still linearizable. Method: the engine holds one request,
  * while equal and conflicting requests arrive. Random clients rarely do this, so the test enumerates the cases.
  */
-import { copyOperation } from '#grader/contracts/lab1/operations';
+import { copyOperation } from '#grader/diagnosis/contracts/lab1/operations';
 import { type RawStore, makeRawNode, rawService } from '#grader/scenarios/store/raw-store';
 import { SimulatedRawClient } from '#grader/scenarios/store/simulated-raw-client';
 import { keyValueMapModel } from '#harness/checkers/linearizability/models/key-value-map';

@@ -6,10 +6,10 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
 import { f1 } from '#grader/suites/references';
+import { SENTENCE_MAX } from '#harness/report/story/story';
 import { check } from '#harness/scenario/check';
-import { SENTENCE_MAX } from '#harness/story/story';
-import { RunFailed, shorten } from '#harness/verdict/verdict';
 import { numbersTable } from '#harness/scenario/sql/numbers-table';
+import { RunFailed, shorten } from '#harness/verdict/verdict';
 import { TypeKVError } from '#kit/errors';
 import { SqlError } from '#kit/sql/errors';
 import { type IndexJob, replaceJob, withIndexState, withTable } from '#kit/sql/schema';

@@ -1,5 +1,5 @@
 /** The cheats are mutants, so the zoo runs them. A failing gate withholds all points of the part. */
-import { readKnownKills } from '#grader/zoo/known-kills';
+import { readKnownKills } from '#grader/mutants/known-kills';
 
 import { tests } from './tests';
 

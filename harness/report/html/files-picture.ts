@@ -1,4 +1,3 @@
-import { escapeMarkup as text } from '#harness/story/html/escape';
 import {
   type CrashedFile,
   FATES,
@@ -8,6 +7,7 @@ import {
   nameOfFile,
   sectorRuns,
 } from '#harness/report/model/files';
+import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import { describeFileCall } from '#harness/trace/print-file-call';
 import { SECTOR_BYTES } from '#kit/design/files';
 

@@ -4,10 +4,10 @@
  */
 import MarkdownIt from 'markdown-it';
 
+import { codeForScript, escapeMarkup, jsonForScript } from '#harness/report/story/html/escape';
 import { hostileReport } from '#harness/report/testing/hostile-report';
 import { sampleReport } from '#harness/report/testing/sample-report';
 
-import { codeForScript, escapeMarkup, jsonForScript } from '#harness/story/html/escape';
 import { renderReport, reportBody } from './page';
 
 const dataOf = (page: string): string =>

@@ -1,18 +1,18 @@
-import { commandLine } from '#harness/look/copy-button';
 import { entryNotation } from '#harness/report/entry-notation';
 import { type Action, type ReportView, type Symptom, reportView } from '#harness/report/failure-view';
-import { renderView } from '#harness/report/html/render-view';
-import { jsonForScript, escapeMarkup as text } from '#harness/story/html/escape';
 import { renderPowerFailures } from '#harness/report/html/files-picture';
-import { powerFailuresOf } from '#harness/report/model/files';
-import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
-import { historyTitle } from '#harness/report/model/event-data';
-import { omission } from '#harness/report/omission';
+import { renderView } from '#harness/report/html/render-view';
 import { standalonePage } from '#harness/report/html/standalone-page';
 import { STYLE } from '#harness/report/html/style';
+import { historyTitle } from '#harness/report/model/event-data';
+import { powerFailuresOf } from '#harness/report/model/files';
+import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
+import { omission } from '#harness/report/omission';
 import { DATA_ID, type FailureReport, type ReportFault } from '#harness/report/report-data';
-import { inline, sentence } from '#harness/story/html/markup';
-import { renderStory } from '#harness/story/html/render-story';
+import { jsonForScript, escapeMarkup as text } from '#harness/report/story/html/escape';
+import { inline, sentence } from '#harness/report/story/html/markup';
+import { renderStory } from '#harness/report/story/html/render-story';
+import { commandLine } from '#harness/theme/copy-button';
 import { quantity } from '#kit/quantity';
 
 /**

@@ -1,6 +1,6 @@
 import type { Evidence, Pointer } from '#harness/report/failure-view';
-import { renderCandidates, renderClue, renderDifference, renderSuspect } from '#harness/story/html/render-clue';
-import { renderStory } from '#harness/story/html/render-story';
+import { renderCandidates, renderClue, renderDifference, renderSuspect } from '#harness/report/story/html/render-clue';
+import { renderStory } from '#harness/report/story/html/render-story';
 
 /** The story of a failure, with its clause and its marked line. A page has room for all steps. */
 export function renderView(view: Evidence): string {

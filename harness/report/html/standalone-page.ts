@@ -1,6 +1,6 @@
-import { HEAD_SCRIPT, topBar } from '#harness/look/frame';
-import { FAVICON } from '#harness/look/logo';
-import { codeForScript, escapeMarkup as text } from '#harness/story/html/escape';
+import { codeForScript, escapeMarkup as text } from '#harness/report/story/html/escape';
+import { HEAD_SCRIPT, topBar } from '#harness/theme/frame';
+import { FAVICON } from '#harness/theme/logo';
 import { RunningHash } from '#harness/trace/hash';
 
 export interface StandalonePage {

@@ -1,6 +1,6 @@
-import { FRAME_STYLE } from '#harness/look/frame';
-import { TRACE_COLORS } from '#harness/look/trace-colors';
-import { STORY_STYLE } from '#harness/story/html/style';
+import { STORY_STYLE } from '#harness/report/story/html/style';
+import { FRAME_STYLE } from '#harness/theme/frame';
+import { TRACE_COLORS } from '#harness/theme/trace-colors';
 
 /** The style sheet of the page. The pictures use the same colour variables. */
 export const STYLE = `${FRAME_STYLE}${TRACE_COLORS}${STORY_STYLE}

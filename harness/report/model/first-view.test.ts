@@ -1,7 +1,7 @@
 /** Goal: the trace of a report opens readably on its end. Method: compute the first view of sample runs. */
 import type { FailureReport, ReportEvent } from '#harness/report/report-data';
+import type { Story } from '#harness/report/story/story';
 import { tinyReport } from '#harness/report/testing/tiny-report';
-import type { Story } from '#harness/story/story';
 
 import { type FirstView, firstView } from './first-view';
 import { routineEvents } from './interesting-events';

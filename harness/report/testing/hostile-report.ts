@@ -1,5 +1,5 @@
 import type { FailureReport } from '#harness/report/report-data';
-import type { Story } from '#harness/story/story';
+import type { Story } from '#harness/report/story/story';
 
 import { sampleAnomaly } from './sample-anomaly';
 

@@ -2,7 +2,7 @@
  * For tests that nothing reads a description. `reworded` changes **every** text of an event, except those in the fields
  * that are listed here as facts. So a new description is covered without any change to this file.
  */
-import type { FailedRun } from '#harness/report/story/subject';
+import type { FailedRun } from '#harness/report/story/from-trace/subject';
 import type { TraceEvent } from '#harness/trace/trace';
 
 /** The fields whose texts are names, kinds, places or data of clients, at any depth of an event's data. */

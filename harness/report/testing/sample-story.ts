@@ -1,5 +1,5 @@
-import type { Clue } from '#harness/story/clue';
-import type { Cell, Story } from '#harness/story/story';
+import type { Clue } from '#harness/report/story/clue';
+import type { Cell, Story } from '#harness/report/story/story';
 
 /** For tests: a store loses a write that it has acknowledged. */
 export const LOST_WRITE: Story = {

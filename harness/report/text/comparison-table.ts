@@ -1,5 +1,5 @@
+import { type ComparedValue, type Comparison, differs, firstDifference } from '#harness/report/story/comparison';
 import { wrapCell } from '#harness/report/text/wrap';
-import { type ComparedValue, type Comparison, differs, firstDifference } from '#harness/story/comparison';
 
 /** The width of the titles of the rows, with their margins. */
 const TITLE_WIDTH = 12;

@@ -1,4 +1,4 @@
-import type { Story } from '#harness/story/story';
+import type { Story } from '#harness/report/story/story';
 
 import { storyTable } from './story-table';
 

@@ -1,6 +1,6 @@
 import { withoutMiddle } from '#harness/report/abridge';
+import { type ActorState, type Story, statesAfterSteps } from '#harness/report/story/story';
 import { wrapCell } from '#harness/report/text/wrap';
-import { type ActorState, type Story, statesAfterSteps } from '#harness/story/story';
 
 /** The width of a step's number with its margins: `  3  `. */
 export const NUMBER_WIDTH = 5;

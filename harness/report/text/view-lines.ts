@@ -1,7 +1,4 @@
 import type { FailureView, Pointer, Symptom } from '#harness/report/failure-view';
-import { comparisonLines } from '#harness/report/text/comparison-table';
-import { NUMBER_WIDTH, numbered, storyTable } from '#harness/report/text/story-table';
-import { wrap, wrapCell, wrapText } from '#harness/report/text/wrap';
 import {
   CANDIDATES_LEAD,
   type LineClue,
@@ -9,7 +6,10 @@ import {
   type ShownClause,
   clauseSentence,
   dedent,
-} from '#harness/story/clue';
+} from '#harness/report/story/clue';
+import { comparisonLines } from '#harness/report/text/comparison-table';
+import { NUMBER_WIDTH, numbered, storyTable } from '#harness/report/text/story-table';
+import { wrap, wrapCell, wrapText } from '#harness/report/text/wrap';
 
 type Paint = (text: string) => string;
 

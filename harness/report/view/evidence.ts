@@ -1,7 +1,7 @@
 /** Chooses what a failure shows between its heading and its actions: the symptom, and perhaps a wrong call. */
-import type { BrokenClause, LineClue, ShownClause } from '#harness/story/clue';
-import { aroundDifference } from '#harness/story/comparison';
-import type { Story } from '#harness/story/story';
+import type { BrokenClause, LineClue, ShownClause } from '#harness/report/story/clue';
+import { aroundDifference } from '#harness/report/story/comparison';
+import type { Story } from '#harness/report/story/story';
 import type { Diagnosis } from '#harness/verdict/cause';
 
 import { type FailureFacts, brokenClause, isStub, isSymptomFirst } from './facts';

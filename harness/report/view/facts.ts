@@ -1,5 +1,5 @@
 import type { FailureReport } from '#harness/report/report-data';
-import type { BrokenClause } from '#harness/story/clue';
+import type { BrokenClause } from '#harness/report/story/clue';
 import type { Diagnosis } from '#harness/verdict/cause';
 
 type Optional = 'headline' | 'story' | 'clues' | 'earlier' | 'settings' | 'isShrunk' | 'isScripted' | 'help';

@@ -1,5 +1,5 @@
 /** Marks at most one line of the solution. What the run has recorded comes before a guess. */
-import type { BrokenClause, Clue, LineClue, Place } from '#harness/story/clue';
+import type { BrokenClause, Clue, LineClue, Place } from '#harness/report/story/clue';
 
 import { type FailureFacts, brokenClause, isStub } from './facts';
 

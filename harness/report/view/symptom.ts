@@ -1,7 +1,7 @@
 /** Shortens what the test has observed, so that it fits a screen. */
 import { abridge, abridgeAfterFinding, abridgeLists, countLines } from '#harness/report/abridge';
-import { type Comparison, aroundDifference, differs } from '#harness/story/comparison';
-import { STEPS_MAX, type Step, type Story } from '#harness/story/story';
+import { type Comparison, aroundDifference, differs } from '#harness/report/story/comparison';
+import { STEPS_MAX, type Step, type Story } from '#harness/report/story/story';
 
 import { type FailureFacts, brokenClause } from './facts';
 

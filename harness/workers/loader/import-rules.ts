@@ -22,8 +22,8 @@ function kitEntries({ areHidden }: { readonly areHidden: boolean }): readonly st
 }
 
 /**
- * What `exports` in `package.json` hides from a solution, as paths below `kit/`. Engines and `make-folder` reach the
- * real disk, and `part-list` is read through `parts`.
+ * What `exports` in `package.json` hides from a solution, as paths below `kit/`. A solution gets its engine from its
+ * caller, and `part-list` is read through `parts`.
  */
 export const HIDDEN_IN_KIT = kitEntries({ areHidden: true });
 

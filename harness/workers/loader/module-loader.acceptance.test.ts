@@ -111,8 +111,8 @@ test.each(['kit/bytes', 'dist/kit/bytes.js'])(
 );
 
 test('a relative path into the installed package leads to no engine', () => {
-  const { instance } = tree({ 'parts/lab1/one.ts': "import '../../node_modules/typekv/kit/engines/level-engine';" });
-  expect(() => instance().load('#labs/lab1/one')).toThrow("'#kit/engines/level-engine' is not available");
+  const { instance } = tree({ 'parts/lab1/one.ts': "import '../../node_modules/typekv/kit/engines/mem-engine';" });
+  expect(() => instance().load('#labs/lab1/one')).toThrow("'#kit/engines/mem-engine' is not available");
 });
 
 test('an import names the compiled file or the source file, as for the compiler', () => {
@@ -296,8 +296,12 @@ test.each([
   ['a way out of the given code', "export * from '#kit/../grader/root';", "'#kit/../grader/root' is not available"],
   ['a way out with the separator of Windows', "import '#kit/..\\\\grader/root';", "grader/root' is not available"],
   ['the hosts of the parts', "import '#server/grpc/serve/serve';", "'#server/grpc/serve/serve' is not available"],
-  ['engines on the real disk', "import '#kit/engines/level-engine';", "'#kit/engines/level-engine' is not available"],
-  ['folders on the real disk', "import '#kit/make-folder';", "'#kit/make-folder' is not available"],
+  [
+    'engines on the real disk',
+    "import '#server/leveldb/level-engine';",
+    "'#server/leveldb/level-engine' is not available",
+  ],
+  ['engines of the kit', "import '#kit/engines/mem-engine';", "'#kit/engines/mem-engine' is not available"],
 ])('%s is refused', (_, text, message) => {
   const { instance } = tree({ 'parts/lab1/main.ts': text });
   expect(() => instance().load('#labs/lab1/main')).toThrow(

@@ -1,5 +1,5 @@
-import { FRAME_STYLE, topBar } from '#harness/look/frame';
-import { TRACE_COLORS } from '#harness/look/trace-colors';
+import { FRAME_STYLE, topBar } from '#harness/theme/frame';
+import { TRACE_COLORS } from '#harness/theme/trace-colors';
 
 const SUMMARY = `<h1>Cluster</h1>
 <p id="health" role="status">Connecting …</p>

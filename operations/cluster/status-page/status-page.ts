@@ -1,9 +1,9 @@
+import { htmlBundle } from '#grader/output/html-bundle';
+import { HEAD_SCRIPT } from '#harness/theme/frame';
+import { LOGO_FILE } from '#harness/theme/logo';
+import { PROMETHEUS_TYPE, prometheusText } from '#server/store-process/prometheus-text';
 import type { ControlRoutes, PublicFiles } from '#server/supervisor/control-server';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
-import { PROMETHEUS_TYPE, prometheusText } from '#server/store-process/prometheus-text';
-import { htmlBundle } from '#grader/output/html-bundle';
-import { HEAD_SCRIPT } from '#harness/look/frame';
-import { LOGO_FILE } from '#harness/look/logo';
 
 import type { ActivityLog } from './activity-log';
 import { PAGE, STYLE } from './page';

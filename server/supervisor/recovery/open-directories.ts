@@ -3,12 +3,12 @@ import { join } from 'node:path';
 
 import { canBeSameCluster, isIdentity, UPGRADED } from '#cluster/cluster-identity';
 import type { Engine } from '#kit/engine';
-import { diskRemedy, isLocked, withRemedy } from '#kit/engines/level-error';
 import { RAFT_COLUMN_FAMILY, storeIdentKey } from '#kit/store/layout';
 import { readClusterFile } from '#server/directory/cluster-file';
 import type { ClusterFile } from '#server/directory/cluster-record';
 import { checkFolder, hasData, identityOfDirectory } from '#server/directory/folder-identity';
 import { allAddresses } from '#server/directory/network-record';
+import { diskRemedy, isLocked, withRemedy } from '#server/leveldb/level-error';
 import { ClusterError } from '#server/system/cluster-error';
 
 import { type Disks, readDisk, type StoreDisk } from './region-copies';

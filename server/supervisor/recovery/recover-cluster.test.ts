@@ -12,7 +12,6 @@ import { contentOf } from '#cluster/store/testing/driven-cluster';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
-import { LevelEngine } from '#kit/engines/level-engine';
 import { TypeKVError } from '#kit/errors';
 import { versionKey } from '#kit/mvcc/keys';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
@@ -20,8 +19,10 @@ import { composeTimestamp } from '#kit/timestamp';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
 import type { ClusterFile } from '#server/directory/cluster-record';
 import { checkFolder, markFolder } from '#server/directory/folder-identity';
+import { LevelEngine } from '#server/leveldb/level-engine';
 import { freePorts } from '#server/supervisor/free-ports';
 import { placeStores } from '#server/supervisor/place-stores';
+
 import { planRecovery } from './recover-cluster';
 
 let directory: string;

@@ -2,7 +2,7 @@
 import { closeSync, fstatSync, openSync, readSync, writeFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 
-import { makeFolder } from '#kit/engines/make-folder';
+import { makeFolder } from '#server/system/make-folder';
 import { hasArchiveEnding } from '#teach/hand-in/archives/formats';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 

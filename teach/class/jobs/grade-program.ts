@@ -8,9 +8,9 @@ import { resolve } from 'node:path';
 
 import { EXTRA_TESTS_FILE, readExtraTests } from '#grader/catalogue/tests-of-edition';
 import { findPassedParts, measureCosts } from '#grader/costs/measure-costs';
+import { guesser } from '#grader/diagnosis/fault-localization/guesser';
 import type { Exam, ExamOptions } from '#grader/exam/exam';
 import type * as PrepareExamFile from '#grader/exam/prepare-exam';
-import { guesser } from '#grader/guess/guesser';
 import { reportSource } from '#grader/output/report-source';
 import { gradeBudget } from '#grader/run/budgets';
 import { collect } from '#grader/run/collect';
@@ -18,8 +18,8 @@ import { EarlierParts } from '#grader/run/explain/earlier-parts';
 import { takeOmissions } from '#grader/run/explain/omissions';
 import { makePool } from '#grader/run/make-pool';
 import type { Selection } from '#grader/run/plan/plan';
-import { runTests } from '#grader/run/run-tests';
 import { foldersFor } from '#grader/run/plan/solution';
+import { runTests } from '#grader/run/run-tests';
 import { loadCompiler } from '#harness/typescript/load-compiler';
 
 import { type JobResults, type JobSettings, MACHINE_EXIT_CODE, describeDiskFailure, describeFailedStart } from './job';

@@ -1,11 +1,11 @@
 import type { ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import type { ExamOptions } from '#grader/exam/exam';
-import type { Omission } from '#grader/run/explain/omissions';
-import type { ClassOptions } from '#teach/class/results';
 import type { ReportSource } from '#grader/output/report-source';
+import type { Omission } from '#grader/run/explain/omissions';
 import type { GradeResults } from '#grader/run/results';
 import { LIKELY_LIMITS } from '#harness/workers/pool/protocol';
-import { diskRemedy } from '#kit/engines/level-error';
+import { diskRemedy } from '#server/leveldb/level-error';
+import type { ClassOptions } from '#teach/class/results';
 
 /** Which tests a job runs, and how. */
 export interface JobSettings {

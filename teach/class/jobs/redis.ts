@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 
-import { typekvFingerprint } from '#grader/remembered/fingerprint';
+import { typekvFingerprint } from '#grader/result-cache/fingerprint';
 import { assert } from '#kit/assert';
 import { decodeText } from '#kit/decode-text';
 

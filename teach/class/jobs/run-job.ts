@@ -3,13 +3,13 @@ import { dirname, join, normalize } from 'node:path';
 
 import { EXTRA_TESTS_FILE } from '#grader/catalogue/tests-of-edition';
 import { isFileError, isSpawnError, reasonOf } from '#grader/file-error';
-import { areOmissions } from '#grader/run/explain/omissions';
-import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { PROJECT_ROOT } from '#grader/root';
+import { areOmissions } from '#grader/run/explain/omissions';
 import { isRecord } from '#harness/workers/pool/protocol';
 import { assert } from '#kit/assert';
 import { decodeText } from '#kit/decode-text';
-import { makeFolder } from '#kit/engines/make-folder';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { makeFolder } from '#server/system/make-folder';
 import { GRADE_RESULTS } from '#teach/stored/class-shapes';
 
 import { type GradeLimits, GradeProcess, type ProcessEnd } from './grade-process';

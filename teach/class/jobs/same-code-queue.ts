@@ -1,4 +1,4 @@
-import type { RunningCode } from '#grader/remembered/running-code';
+import type { RunningCode } from '#grader/result-cache/running-code';
 
 import type { JobQueue } from './job';
 

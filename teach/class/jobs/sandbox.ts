@@ -48,8 +48,8 @@ const OWN = [
   ...['cache-folder', 'edition', 'file-error', 'root', 'shell-command', 'usage-error', 'version'].map(
     (name) => `grader/${name}.ts`,
   ),
-  ...['catalogue', 'contracts', 'costs', 'exam', 'guess', 'lab', 'next', 'output'].map((name) => `grader/${name}`),
-  ...['remembered', 'run', 'scenarios', 'suites', 'worker'].map((name) => `grader/${name}`),
+  ...['catalogue', 'costs', 'diagnosis', 'exam', 'lab', 'next', 'output'].map((name) => `grader/${name}`),
+  ...['result-cache', 'run', 'scenarios', 'suites', 'worker'].map((name) => `grader/${name}`),
 ];
 
 /** Node waits forever at its start if it gets only some of its threads. */

@@ -1,4 +1,4 @@
-import { escapeMarkup as text } from '#harness/story/html/escape';
+import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import { accountGroups } from '#teach/class/describe';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 

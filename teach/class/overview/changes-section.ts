@@ -1,4 +1,4 @@
-import { escapeMarkup as text } from '#harness/story/html/escape';
+import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import { type SubmissionChange, describeCauses, describePoints } from '#teach/class/changes';
 
 import { nameMarkup } from './frame';

@@ -1,5 +1,5 @@
 import { reasonOf } from '#grader/run/explain/reasons';
-import { escapeMarkup as text } from '#harness/story/html/escape';
+import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import { quantity } from '#kit/quantity';
 import type { ClassResults, ClassTest, SubmissionFailure, SubmissionResult } from '#teach/class/results';
 

@@ -1,5 +1,5 @@
 import { compareFigures, printFigure } from '#grader/catalogue/reference-figures';
-import { escapeMarkup as text } from '#harness/story/html/escape';
+import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 
 import { linkTo, nameMarkup } from './frame';

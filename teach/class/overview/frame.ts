@@ -1,5 +1,5 @@
-import { escapeMarkup as text } from '#harness/story/html/escape';
 import { type StandalonePage, standalonePage } from '#harness/report/html/standalone-page';
+import { escapeMarkup as text } from '#harness/report/story/html/escape';
 
 import { STYLE } from './style';
 

@@ -1,5 +1,5 @@
 import { gradeOptionWords } from '#grader/run/plan/grade-options';
-import { escapeMarkup as text } from '#harness/story/html/escape';
+import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import { quantity } from '#kit/quantity';
 import type { SubmissionChange } from '#teach/class/changes';
 import { fromStored } from '#teach/class/jobs/class-options';

@@ -1,4 +1,4 @@
-import { escapeMarkup as text } from '#harness/story/html/escape';
+import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import type { ClassResults } from '#teach/class/results';
 import type { CodePlace, EqualPlace } from '#teach/class/similarity/equal-places';
 import {

@@ -1,8 +1,8 @@
-import { NO_REPLAY } from '#harness/report/report-data';
 import { describePass } from '#grader/output/describe-pass';
 import { firstTypeErrors } from '#grader/output/type-errors';
 import { describeUnsafe } from '#grader/run/unsafe';
-import { escapeMarkup as text } from '#harness/story/html/escape';
+import { NO_REPLAY } from '#harness/report/report-data';
+import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import { latenessWords, nameWithId, originFacts } from '#teach/class/describe';
 import type { ClassOptions, ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
 

@@ -1,5 +1,5 @@
 import { whyWithheld } from '#grader/run/gates';
-import { escapeMarkup as text } from '#harness/story/html/escape';
+import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import { latenessWords } from '#teach/class/describe';
 import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
 

@@ -1,4 +1,4 @@
-import { FRAME_STYLE } from '#harness/look/frame';
+import { FRAME_STYLE } from '#harness/theme/frame';
 
 /** The style sheet of the pages of a class. */
 export const STYLE = `${FRAME_STYLE}

@@ -1,5 +1,5 @@
 import { unsafeProperties } from '#grader/run/unsafe';
-import { escapeMarkup as text } from '#harness/story/html/escape';
+import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import type { ClassResults } from '#teach/class/results';
 
 import { linkTo, nameMarkup } from './frame';

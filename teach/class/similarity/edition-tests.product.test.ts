@@ -19,7 +19,7 @@ const MODELS = [
   'grader/suites/lab3c/balance-model.ts',
   'grader/scenarios/mvcc/region-model.ts',
   'grader/suites/lab4c/recovery-model.ts',
-  'grader/contracts/lab4b/prewrite.ts',
+  'grader/diagnosis/contracts/lab4b/prewrite.ts',
 ];
 
 test('only the solutions that contain a model or a contract are listed', () => {

@@ -82,7 +82,7 @@ export function readGivenCode(): CodeFiles {
 export function readTestCode(parts: readonly string[]): CodeFiles {
   const labs = PARTS.filter(({ name }) => parts.includes(name)).map(({ lab }) => lab);
   const folders = new Set(PARTS.filter(({ lab }) => labs.includes(lab)).map(({ folder }) => folder));
-  const ofLabs = [...folders].flatMap((folder) => [`grader/suites/${folder}`, `grader/contracts/${folder}`]);
+  const ofLabs = [...folders].flatMap((folder) => [`grader/suites/${folder}`, `grader/diagnosis/contracts/${folder}`]);
   return readFolders([...ofLabs, 'grader/scenarios', 'harness/checkers', 'harness/exploration', 'harness/scenario']);
 }
 

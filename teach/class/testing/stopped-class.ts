@@ -42,7 +42,7 @@ replaceModule('#teach/class/open-queue', { openQueue: async () => ({ queue: { ru
 replaceModule('#teach/class/type-errors', { typeErrorsOf: async () => new Map() });
 replaceModule('#cli/pack/stub-texts', { stubTexts: async () => new Map() });
 replaceModule('#grader/output/html-bundle', { htmlBundle: () => '' });
-replaceModule('#grader/remembered/fingerprint', { typekvFingerprint: () => ({ hash: 'this' }) });
+replaceModule('#grader/result-cache/fingerprint', { typekvFingerprint: () => ({ hash: 'this' }) });
 replaceModule('#teach/class/similarity/find-similar', { findSimilar: () => [] });
 
 let writes = 0;

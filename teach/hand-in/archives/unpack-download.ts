@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
-import { makeFolder } from '#kit/engines/make-folder';
+import { makeFolder } from '#server/system/make-folder';
 import { Allowance, AllowanceExceeded } from '#teach/hand-in/allowance';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 import { Unreadable, reasonOf } from '#teach/hand-in/unreadable';

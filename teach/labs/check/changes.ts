@@ -4,10 +4,10 @@
  */
 import ts from 'typescript';
 
+import { descendants } from '#grader/diagnosis/javascript-slips/syntax';
 import { type Mutation, type Replacement, isRemovable, mutation, mutationsWith, nameOf } from '#grader/exam/mutations';
 import { type Source, firstLine, functionsIn, lastLine, parse } from '#grader/exam/source';
-import { descendants } from '#grader/slips/syntax';
-import { familyChanges, helpersOf, replacementOf } from '#teach/families/families';
+import { familyChanges, helpersOf, replacementOf } from '#teach/mutation-operators/families';
 
 /** The calls that only show what a node does. */
 const REPORTING = /(?:^|\.)(?:onDescribe|runtime\.log|console\.\w+)$/;

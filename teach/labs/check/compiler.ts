@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import ts from 'typescript';
 
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
-import { descendants } from '#grader/slips/syntax';
+import { descendants } from '#grader/diagnosis/javascript-slips/syntax';
 import { isBelow } from '#server/system/paths';
 import { shown } from '#teach/labs/lab-folder';
 import { type OtherLabs, projectOfSolution } from '#teach/labs/lab-projects';

@@ -5,14 +5,14 @@ import { diffChars } from 'diff';
 import ts from 'typescript';
 
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
+import { Code } from '#grader/diagnosis/javascript-slips/code';
+import { PROMISE_RULES } from '#grader/diagnosis/javascript-slips/promises';
+import { descendants } from '#grader/diagnosis/javascript-slips/syntax';
 import { firstLine } from '#grader/exam/source';
 import { INSTEAD_OF_CLOCK, INSTEAD_OF_TIMER } from '#grader/lab/real-time';
 import { sectionsOf } from '#grader/next/outline';
 import { findSection } from '#grader/next/page-section';
 import { anchorOfName } from '#grader/next/slug';
-import { Code } from '#grader/slips/code';
-import { PROMISE_RULES } from '#grader/slips/promises';
-import { descendants } from '#grader/slips/syntax';
 import { isBelow } from '#server/system/paths';
 import { PAGE_FILE, shown } from '#teach/labs/lab-folder';
 

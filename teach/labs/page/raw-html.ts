@@ -1,6 +1,6 @@
 /** The HTML that the page of a lab may contain. As on a Git host, only harmless tags and attributes have an effect. */
 import { HTML_MARKUP, HTML_TAGS } from '#grader/next/markdown';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 
 const ATTRIBUTES = new Set(['align', 'alt', 'colspan', 'height', 'open', 'rowspan', 'start', 'title', 'width']);
 

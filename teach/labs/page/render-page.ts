@@ -3,7 +3,7 @@ import type { LabPage } from '#cli/docs/lab-pages';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { newMarkdown } from '#grader/next/markdown';
 import { type Section, newAnchor, sectionsOf } from '#grader/next/outline';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 import type { Markdown, Token } from '#teach/markdown/markdown-types';
 import { addSiteLook } from '#teach/markdown/site-look';
 import { testsTable } from '#teach/markdown/tests-table';

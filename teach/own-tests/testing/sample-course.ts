@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
-import { makeFolder } from '#kit/engines/make-folder';
+import { makeFolder } from '#server/system/make-folder';
 
 /** A text that only the hidden files of the sample course have, in their names and in their code. */
 export const SECRET = 'hidden-marker-5e1f';

@@ -6,10 +6,10 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } fr
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
+import { DESIGNS_FOLDER, designsOf } from '#grader/mutants/designs';
 import { PROJECT_ROOT } from '#grader/root';
-import { DESIGNS_FOLDER, designsOf } from '#grader/zoo/designs';
-import { PART_FOLDERS } from '#kit/parts';
 import { decodeText } from '#kit/decode-text';
+import { PART_FOLDERS } from '#kit/parts';
 import { sampleCourse, writeCourse } from '#teach/own-tests/testing/sample-course';
 
 import { TYPEKV_OF_CHECKOUT, UserFolder } from './user-folder';

@@ -9,13 +9,13 @@ import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import type { CostUnit } from '#grader/costs/units';
+import { referenceFiles } from '#grader/mutants/inject-mutant';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { GradeResults } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
-import { referenceFiles } from '#grader/zoo/inject-mutant';
 import { decodeText } from '#kit/decode-text';
 import { writeFiles } from '#server/system/files';
 

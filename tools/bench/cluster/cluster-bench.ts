@@ -6,12 +6,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+
 import { storeProgram } from '#operations/store-program';
-import { LevelEngine } from '#kit/engines/level-engine';
 import { ClusterClient } from '#server/connect/cluster-client';
+import { LevelEngine } from '#server/leveldb/level-engine';
 import { freePorts } from '#server/supervisor/free-ports';
 import type { ComparedFigure } from '#tools/bench/comparison';
 import { BenchPrograms, isInstalled } from '#tools/bench/programs';
+
 import { type ClusterFigure, alternate } from './alternate';
 import { INITIAL_KEYS, REGION_STARTS } from './benched-regions';
 import { makeDividedCluster } from './divided-cluster';

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 
-import { writeClusterFile } from '#server/directory/cluster-file';
-import { LocalCluster } from '#server/supervisor/local-cluster';
-import { CLUSTER_ID } from '#server/connect/scheduler-access';
-import type { StoreProgram } from '#server/supervisor/supervised-store';
 import { bootstrap } from '#cluster/store/disk/bootstrap';
-import { LevelEngine } from '#kit/engines/level-engine';
+import { CLUSTER_ID } from '#server/connect/scheduler-access';
+import { writeClusterFile } from '#server/directory/cluster-file';
+import { LevelEngine } from '#server/leveldb/level-engine';
+import { LocalCluster } from '#server/supervisor/local-cluster';
+import type { StoreProgram } from '#server/supervisor/supervised-store';
 
 import { type Keys, regionsOn } from './benched-regions';
 

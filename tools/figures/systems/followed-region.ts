@@ -1,4 +1,4 @@
-import type { Cell } from '#harness/story/story';
+import type { Cell } from '#harness/report/story/story';
 import { bytesOf, textOf } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import type { RegionChanges } from '#kit/changes/region-feed-host';

@@ -1,4 +1,4 @@
-import type { Cell } from '#harness/story/story';
+import type { Cell } from '#harness/report/story/story';
 import { OrderedMap } from '#kit/design/ordered-map';
 import { indexPrefix, rowPrefix } from '#kit/sql/keys';
 import type { StoredRow } from '#kit/sql/row-change';

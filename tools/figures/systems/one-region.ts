@@ -1,6 +1,6 @@
 import type { Peer } from '#cluster/store/peer';
 import type { StoreCluster } from '#cluster/store/testing/store-cluster';
-import type { ActorState, Cell } from '#harness/story/story';
+import type { ActorState, Cell } from '#harness/report/story/story';
 
 import type { Stage } from '../stage';
 import { RegionStores, describeEntry } from './region-stores';

@@ -1,7 +1,7 @@
 import type { RaftNode } from '#cluster/raft-node';
+import { type ActorState, type Cell, type StoryMessage, termTint } from '#harness/report/story/story';
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';
 import { RaftDriver } from '#harness/scenario/raft/raft-driver';
-import { type ActorState, type Cell, type StoryMessage, termTint } from '#harness/story/story';
 import { bytesOf, textOf } from '#kit/bytes';
 import type { RaftConfig } from '#kit/raft/config';
 import { makeEntry, messageName } from '#kit/raft/message';

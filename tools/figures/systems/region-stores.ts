@@ -1,7 +1,7 @@
 import type { AssemblyConfig } from '#cluster/assemble-policies';
 import type { Peer } from '#cluster/store/peer';
 import type { StoreCluster } from '#cluster/store/testing/store-cluster';
-import { type ActorState, type Cell, type RegionState, TINTS } from '#harness/story/story';
+import { type ActorState, type Cell, type RegionState, TINTS } from '#harness/report/story/story';
 import { equalBytes, textOf } from '#kit/bytes';
 import { MemTree } from '#kit/engines/mem-tree';
 import { commandOf, decodeCommand, encodeCommand } from '#kit/store/command';

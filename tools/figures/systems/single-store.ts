@@ -1,5 +1,5 @@
+import type { ActorState, Cell } from '#harness/report/story/story';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
-import type { ActorState, Cell } from '#harness/story/story';
 import { bytesOf, printBytes } from '#kit/bytes';
 import type { Engine } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';

@@ -1,6 +1,6 @@
 import { type RequestName, type TransactionRequests, loadHandler } from '#grader/scenarios/mvcc/transaction-requests';
+import type { ActorState, Cell } from '#harness/report/story/story';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
-import type { ActorState, Cell } from '#harness/story/story';
 import { bytesOf, textOf } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { decodeVersionKey, lockKey, versionKey } from '#kit/mvcc/keys';

@@ -1,4 +1,4 @@
-/** The scopes of the grammars, by the kind of code. Each kind has a colour in `harness/look/tokens.ts`. */
+/** The scopes of the grammars, by the kind of code. Each kind has a colour in `harness/theme/tokens.ts`. */
 const SCOPES = {
   comment: ['comment', 'punctuation.definition.comment'],
   keyword: ['keyword', 'storage', 'constant.language', 'variable.language', 'keyword.operator.new', 'entity.name.tag'],

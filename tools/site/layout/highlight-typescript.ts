@@ -6,7 +6,7 @@ import { typescriptLanguage } from '@codemirror/lang-javascript';
 import { highlightCode, tagHighlighter } from '@lezer/highlight';
 
 import { CODE_KINDS } from '#browser/playground/page/code-kinds';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 
 const CLASSES = tagHighlighter(CODE_KINDS.map(({ kind, tags }) => ({ tag: tags, class: `code-${kind}` })));
 

@@ -8,7 +8,7 @@ import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { STYLE } from '#harness/report/html/style';
-import { STORY_STYLE } from '#harness/story/html/style';
+import { STORY_STYLE } from '#harness/report/story/html/style';
 import { type BundleOptions, cachedBundles } from '#harness/typescript/cached-bundles';
 import { decodeText } from '#kit/decode-text';
 import { FREE_PLAY_PAGE } from '#tools/site/figures';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 
 import { FRAME_SCRIPT } from '#browser/playground/program/frame-script';
 import { pageShell, pagesMenu, type SidebarGroup } from '#cli/docs/page-template';
-import { FAVICON } from '#harness/look/logo';
+import { FAVICON } from '#harness/theme/logo';
 import { PLAYGROUND_PAGE } from '#tools/site/sidebar';
 
 /**

@@ -7,7 +7,7 @@ import type { Argument, Command, Option } from 'commander';
 import { commandsIn, kindWith, loadCommand } from '#cli/commands';
 import { describeForPages } from '#cli/options';
 import { makeProgram } from '#cli/program';
-import { escapeMarkup } from '#harness/story/html/escape';
+import { escapeMarkup } from '#harness/report/story/html/escape';
 import { cell, codeCell, htmlTable } from '#teach/markdown/html-table';
 
 let program: Command | undefined;

@@ -1,5 +1,5 @@
 import type { DiskRecord, PeerState, StoreState } from '#cli/debug/messages';
-import { boxesAt, isNew } from '#harness/story/boxes';
+import { boxesAt, isNew } from '#harness/report/story/boxes';
 
 import { momentStory } from './moment-story';
 import type { LogWindow } from './store-boxes';

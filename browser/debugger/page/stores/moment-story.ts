@@ -3,8 +3,8 @@ import type { Moment, StepEvent, StoreState } from '#cli/debug/messages';
 import { isClientActor } from '#harness/report/model/event-data';
 import { describeOperation, operationsOf } from '#harness/report/model/operations';
 import { unsyncedCalls } from '#harness/report/model/unsynced-calls';
-import { isNew } from '#harness/story/boxes';
-import { bundleMessages } from '#harness/story/routes';
+import { isNew } from '#harness/report/story/boxes';
+import { bundleMessages } from '#harness/report/story/routes';
 import {
   ACTORS_MAX,
   type Actor,
@@ -13,9 +13,9 @@ import {
   MESSAGES_MAX,
   type Story,
   type StoryMessage,
-} from '#harness/story/story';
-import { describeFileCall } from '#harness/trace/print-file-call';
+} from '#harness/report/story/story';
 import { messageDetail } from '#harness/trace/facts';
+import { describeFileCall } from '#harness/trace/print-file-call';
 import { ofKind } from '#harness/trace/trace';
 
 import { withDescriptions } from '../described';

@@ -1,6 +1,6 @@
 /** What the box of a store contains, in the terms of a story: its log if it has Raft, and otherwise its data. */
 import type { DiskRecord, PeerState, StoreState } from '#cli/debug/messages';
-import { type ActorState, type Cell, termTint } from '#harness/story/story';
+import { type ActorState, type Cell, termTint } from '#harness/report/story/story';
 
 /** The maximum number of cells in a row of a box. */
 export const CELLS_MAX = 6;

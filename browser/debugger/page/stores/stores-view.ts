@@ -1,8 +1,8 @@
 import { byId, element } from '#browser/report/element';
 import type { Moment, PeerState } from '#cli/debug/messages';
-import { regionFacts } from '#harness/story/boxes';
-import { renderScene } from '#harness/story/html/render-story';
-import { ACTORS_MAX } from '#harness/story/story';
+import { regionFacts } from '#harness/report/story/boxes';
+import { renderScene } from '#harness/report/story/html/render-story';
+import { ACTORS_MAX } from '#harness/report/story/story';
 
 import { momentStory } from './moment-story';
 import type { PageSession } from '../session';

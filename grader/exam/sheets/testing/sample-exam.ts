@@ -1,6 +1,6 @@
 import { type ExamWithQuestions, type Key, LISTING_LINES_MAX, type Listing } from '#grader/exam/exam';
+import type { Story } from '#harness/report/story/story';
 import { LOST_WRITE } from '#harness/report/testing/sample-story';
-import type { Story } from '#harness/story/story';
 
 export const SAMPLE_FILE = 'lab1/raw-api.ts';
 export const SAMPLE_SEED = 987_654_321;

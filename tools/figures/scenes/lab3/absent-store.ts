@@ -1,7 +1,7 @@
+import type { Peer } from '#cluster/store/peer';
 import { putOf, splitOf } from '#cluster/store/testing/driven-cluster';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
-import type { Peer } from '#cluster/store/peer';
-import type { RegionState } from '#harness/story/story';
+import type { RegionState } from '#harness/report/story/story';
 import { commandOf, decodeCommand } from '#kit/store/command';
 import { MessageType } from '#kit/wire/raft';
 import type { Scene } from '#tools/figures/stage';

@@ -1,5 +1,5 @@
+import type { ActorState } from '#harness/report/story/story';
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';
-import type { ActorState } from '#harness/story/story';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { ConfChange, ConfChangeType, EntryType, MessageType } from '#kit/wire/raft';

@@ -1,6 +1,6 @@
+import type { ActorState, Cell } from '#harness/report/story/story';
 import { requestsOf } from '#harness/scenario/replicator/key-value-machine';
 import { ReplicatorGroup, type ReplicatorNode } from '#harness/scenario/replicator/replicator-group';
-import type { ActorState, Cell } from '#harness/story/story';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { CmdType } from '#kit/wire/raft-command';
 import type { Scene } from '#tools/figures/stage';

@@ -1,7 +1,7 @@
 import { LEAVE, add, changeOf, learn, remove } from '#grader/suites/lab5c/joint-changes';
+import type { Cell } from '#harness/report/story/story';
 import { textOf } from '#kit/bytes';
 import { ConfChangeTransition, ConfChangeV2, type ConfStateV2, type Entry, EntryType } from '#kit/wire/raft';
-import type { Cell } from '#harness/story/story';
 import type { Scene, Stage } from '#tools/figures/stage';
 import { RaftNodes, labelMessage } from '#tools/figures/systems/raft-nodes';
 

@@ -1,6 +1,6 @@
+import type { Cell } from '#harness/report/story/story';
 import { SimulatedDirectory } from '#harness/simulation/files/directory';
 import { sectorOf } from '#harness/simulation/files/inode';
-import type { Cell } from '#harness/story/story';
 import { bytesOf, equalBytes, textOf } from '#kit/bytes';
 import { type Files, SECTOR_BYTES } from '#kit/design/files';
 import type { WriteBatch } from '#kit/engine';

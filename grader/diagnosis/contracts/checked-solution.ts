@@ -1,0 +1,214 @@
+import { basename, dirname, sep } from 'node:path';
+
+import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import { checkedFunctions } from '#grader/suites/checked-functions';
+import type { CheckedCalls, PartFolders } from '#grader/worker/task';
+import { type Place, clauseText } from '#harness/report/story/clue';
+import { type RunOptions, runScenario } from '#harness/scenario/run-scenario';
+import type { CodeSource, CodeWatcher } from '#harness/simulation/code-source';
+import type { TraceEvent } from '#harness/trace/trace';
+import type { CodePlace } from '#harness/workers/loader/code-place';
+import { type CompileOptions, type CompiledModule, compileModule, wrapModule } from '#harness/workers/loader/compile';
+import { toJavaScript } from '#harness/workers/loader/javascript';
+import { namedFunctions } from '#harness/workers/loader/named-functions';
+import { showPath } from '#harness/workers/loader/show-path';
+import { COURSE_PARTS } from '#kit/parts';
+import { isOfFirstRelease } from '#releases/first-release';
+
+import { CalledFunctions } from './called-functions';
+import { CONTRACTS } from './catalogue';
+import { OTHER_FUNCTIONS } from './contract';
+import { HOOKS, type Hooks, type InstrumentOptions, instrument } from './instrument';
+import { type AnyContract, type EndsAt, Monitor, textOfFunction } from './monitor';
+import { rejectedFunctions } from './rejected-functions';
+import type { SolutionCall } from './solution-calls';
+
+export interface CheckedRun extends CheckedCalls {
+  /** See `Monitor.errors`. */
+  readonly errors: readonly unknown[];
+  /** See `Monitor.brokenCall`, and `InstrumentOptions.countsCalls`. */
+  readonly brokenCall: SolutionCall | undefined;
+  /** Unless the run has ended early, it equals the hash of the run without contracts. */
+  readonly traceHash: string;
+  /** Empty unless events are kept. A note of the kind `clause` says where the marked clause broke. */
+  readonly trace: readonly TraceEvent[];
+}
+
+type Members = Record<string, unknown>;
+type Class = new (...args: unknown[]) => object;
+/** @param written the function or class of the solution, if `original` only calls it */
+type Wrap = (name: string, contract: unknown, original: unknown, written?: unknown) => unknown;
+
+/** Runs tests on a solution whose calls are checked against the contracts. */
+export class CheckedSolution {
+  private monitor = new Monitor();
+  private readonly code: CodeSource;
+  private hasContracts = true;
+  private used = new Set<string>();
+  private readonly called = new CalledFunctions();
+  /** The folder whose calls are recorded: that of a scripted test without contracts. */
+  private recordedFolder: string | undefined;
+  /** The number of modules that are being loaded. Loading a module does not count as using it. */
+  private loading = 0;
+  /** The watcher of the actor that has last loaded a module. Each actor has its own copy of a function. */
+  private watcher: CodeWatcher | undefined;
+
+  /** @param newLoader creates the loader of the solution, with the given compiler */
+  constructor(
+    private readonly folders: PartFolders,
+    newLoader: (compile: typeof compileModule) => CodeSource,
+    private readonly options: InstrumentOptions = {},
+  ) {
+    const loader = newLoader((options) => this.compile(options));
+    this.code = {
+      hasPart: (folder) => loader.hasPart?.(folder) ?? true,
+      instance: (watcher) => {
+        const scope = loader.instance(watcher);
+        const load = (name: string): never => {
+          this.watcher = watcher;
+          return scope.load<never>(name);
+        };
+        return { load };
+      },
+    };
+  }
+
+  async run(
+    test: SimulatedTest,
+    options: Pick<RunOptions, 'seed' | 'variation' | 'onStart' | 'beats' | 'keptMax' | 'onlyPath'> & {
+      readonly keepEvents?: boolean;
+      /** The run also ends after this number of events. */
+      readonly maxEvents?: number;
+      /**
+       * Whether the run ends at the clause with this text. Default: a scripted test continues, and any other ends at
+       * its first broken clause, because it may run for a long time before the harm shows.
+       */
+      readonly endsAt?: EndsAt | undefined;
+    },
+  ): Promise<CheckedRun> {
+    const monitor = (this.monitor = new Monitor(options.endsAt ?? (() => test.method !== 'scripted'), test.overlooked));
+    // The optional labs change the rules of earlier parts.
+    this.hasContracts = COURSE_PARTS.some(({ name }) => name === test.part);
+    this.recordedFolder = !this.hasContracts && test.method === 'scripted' ? test.part : undefined;
+    const used = (this.used = new Set());
+    let eventsLeft = options.maxEvents ?? Infinity;
+    const afterEvent = (): boolean => monitor.isDone || --eventsLeft <= 0;
+    const {
+      traceHash,
+      trace: events,
+      failure,
+    } = await runScenario(test, {
+      keepEvents: false,
+      ...options,
+      code: this.code,
+      afterEvent,
+    });
+    const { clues, examNote, errors, brokenCall, judgedCalls } = monitor;
+    const seen = { broken: [...monitor.broken.values()], judgedCalls };
+    const isMarked = (claim: string): boolean => clauseText({ claim }) === clauseText(clues[0]!);
+    const note = events.findLast(({ kind, data }) => kind === 'clause' && isMarked(data.what));
+    const trace = events.filter((event) => event.kind !== 'clause' || event === note);
+    const groups = failure?.verdict === 'violation' ? checkedFunctions(test, failure.property) : [];
+    const functions = rejectedFunctions(groups, this.called.take());
+    return { clues, seen, functions, examNote, used: [...used], errors, brokenCall, traceHash, trace };
+  }
+
+  private compile(options: CompileOptions): CompiledModule {
+    // This also refuses the globals that a solution may not use.
+    const plain = compileModule(options);
+    if (!options.restricted) return plain;
+    const { file, source } = options;
+    const [folder] = Object.entries(this.folders).find(([, path]) => file.startsWith(path + sep)) ?? [];
+    const contracts = this.contractsFor(folder, file);
+    const code = toJavaScript(file, source);
+    const placeAt = (place: CodePlace | undefined): Place => {
+      const { line = 1, by = '' } = (place && plain.lines.at(place)) ?? {};
+      return { file: showPath(file).replaceAll('\\', '/'), line, function: by };
+    };
+    const wrappers = new WeakSet<object>();
+    const wrap: Wrap = (name, contract, original, written = original) => {
+      if (
+        !this.hasContracts ||
+        typeof original !== 'function' ||
+        typeof contract !== 'function' ||
+        wrappers.has(original)
+      )
+        return original;
+      const own = name.split('.').at(-1)!;
+      const place = (): Place => ({
+        ...placeAt(namedFunctions(code).find((each) => each.name === own)?.start),
+        function: own,
+      });
+      const text = textOfFunction(written);
+      const checked = { name, contract: contract as AnyContract, place, text, watcher: this.watcher };
+      const wrapper = this.monitor.checked(checked, original as never);
+      wrappers.add(wrapper);
+      return wrapper;
+    };
+    const isRecorded = folder !== undefined && folder === this.recordedFolder;
+    const record = isRecorded ? this.called.recorder(code, placeAt) : undefined;
+    const hooks: Hooks = Object.freeze({
+      checked: (name, original) => wrap(name, contracts[name], original),
+      member: (target, line, column) => {
+        if (folder !== undefined && this.loading === 0 && !this.monitor.isDone) this.used.add(folder);
+        return this.monitor.member(target, () => placeAt({ line, column }));
+      },
+      started: record ?? ((offset) => this.monitor.started(file, offset)),
+    } satisfies Hooks);
+    const body = instrument(code, Object.keys(contracts), isRecorded ? { countsCalls: true } : this.options);
+    const { run } = wrapModule({ file, code: body, parameters: plain.parameters, variables: { [HOOKS]: hooks } });
+    return {
+      ...plain,
+      run: (exports, require, module, ...capabilities) => {
+        this.loading++;
+        try {
+          run(exports, require, module, ...capabilities);
+        } finally {
+          this.loading--;
+        }
+        wrapExports(module as { exports: Members }, contracts, wrap);
+      },
+    };
+  }
+
+  private contractsFor(folder: string | undefined, file: string): Members {
+    const name = `${folder}/${basename(file).toLowerCase()}`;
+    // In the first release, `applyCommitted` promised less. The loader's adapter does the rest.
+    if (name === 'lab2b/apply.ts' && isOfFirstRelease([dirname(file)])) return {};
+    return (CONTRACTS[name] ?? {}) as Members;
+  }
+}
+
+/** Wraps what `instrument` cannot replace: the methods of classes, and functions that are exported from other files. */
+function wrapExports(module: { exports: Members }, contracts: Members, wrap: Wrap): void {
+  for (const name of Object.keys(OTHER_FUNCTIONS in contracts ? module.exports : contracts)) {
+    const exported = module.exports[name];
+    if (typeof exported !== 'function') continue;
+    const contract = contracts[name] ?? (/^class\b/.test(String(exported)) ? undefined : contracts[OTHER_FUNCTIONS]);
+    const wrapped =
+      typeof contract === 'object'
+        ? wrapClass(name, exported as Class, contract as Members, wrap)
+        : wrap(name, contract, exported);
+    // Another file may read an exported variable later, so the exports are copied only if they cannot be changed.
+    if (wrapped !== exported && !Reflect.set(module.exports, name, wrapped))
+      module.exports = { __esModule: true, ...module.exports, [name]: wrapped };
+  }
+}
+
+function wrapClass(name: string, original: Class, { construct, ...methods }: Members, wrap: Wrap): Class {
+  const wrapMethods = (owner: Members): Members => {
+    for (const [method, contract] of Object.entries(methods)) {
+      const wrapped = wrap(`${name}.${method}`, contract, owner[method]);
+      if (wrapped !== owner[method]) Reflect.set(owner, method, wrapped);
+    }
+    return owner;
+  };
+  wrapMethods(original.prototype as Members);
+  if (construct === undefined) return original;
+  // An instance can have methods of its own: fields whose values are arrow functions.
+  function instantiate(this: Class, ...args: unknown[]): object {
+    return wrapMethods(Reflect.construct(original, args, this) as Members);
+  }
+  const create = wrap(`${name}.constructor`, construct, instantiate, original) as typeof instantiate;
+  return new Proxy(original, { construct: (_, args, newTarget) => create.apply(newTarget as Class, args) });
+}

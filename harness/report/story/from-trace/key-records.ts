@@ -1,0 +1,118 @@
+import type { ReportEvent } from '#harness/report/report-data';
+import type { Cell } from '#harness/report/story/story';
+import type { OperationFacts, RecordFacts } from '#harness/trace/facts';
+
+import { plainKey } from './plain-keys';
+import { clipped } from './wording';
+
+const VALUE_MAX = 24;
+const VERSIONS_MAX = 3;
+
+type Rows = Readonly<Record<string, readonly Cell[]>>;
+
+/** Follows one key on one store through its writes and reads. */
+export class KeyRecords {
+  /** The raw value that a read returns, and the one that survives a power failure. `undefined`: never written. */
+  private visible: string | undefined;
+  private durable: string | undefined;
+  /** The values of the writes since the last sync; `undefined` for a write that does not have the key. */
+  private unsynced: (string | undefined)[] = [];
+  private lost: string | undefined;
+  /** The last value that has survived a crash, although it was not synced. */
+  private lucky: string | undefined;
+  private lock: Cell | undefined;
+  private readonly versions: Cell[] = [];
+  private isTransactional = false;
+  /** The last write of the key, and whether it is durable. */
+  private last: Cell | undefined;
+  private readonly begun = new Map<number, ReportEvent<'write'>['data']>();
+
+  /** @param family the column family of a raw key */
+  constructor(
+    private readonly key: string,
+    private readonly family: string | undefined,
+  ) {}
+
+  add({ kind, data }: ReportEvent): void {
+    this.followLast({ kind, data } as ReportEvent);
+    if (kind === 'write') this.begun.set(data.number, data);
+    if (kind === 'written') this.complete(this.begun.get(data.number));
+    if (kind === 'crash') this.crash(data.survived ?? 0);
+    if (kind === 'start') this.lost = undefined;
+    // A write that was in flight at a crash may have survived. A read shows whether it has.
+    if (kind === 'get' && this.unsynced.length === 0) this.read(data.stored);
+  }
+
+  /** The key in one cell, for a disk whose writes are all synced. */
+  get cell(): Cell {
+    return this.last ?? { text: `${this.key} = nothing` };
+  }
+
+  private followLast({ kind, data }: ReportEvent): void {
+    const write = kind === 'written' ? this.begun.get(data.number) : kind === 'write' ? data : undefined;
+    const operation = write?.batch?.findLast(({ keys }) => keys?.[0] === this.key);
+    const text = clipped(`${this.key} = ${operation?.value ?? 'nothing'}`, 2 * VALUE_MAX);
+    if (operation) this.last = kind === 'write' ? { text, is: 'pending', note: 'in flight' } : { text, is: 'safe' };
+    if (kind !== 'crash' || this.last?.is !== 'pending') return;
+    // The trace has only the number of writes that have survived a crash.
+    const fate = data.inFlightSurvived === 0 ? { is: 'lost' as const } : { note: 'in flight at the crash' };
+    this.last = { text: this.last.text, ...fate };
+  }
+
+  /** @param showsSync whether to tell the memory from the disk */
+  rows(showsSync: boolean): Rows {
+    if (this.isTransactional)
+      return { lock: this.lock === undefined ? [] : [this.lock], versions: this.versions.slice(-VERSIONS_MAX) };
+    if (this.visible === undefined && this.lost === undefined) return {};
+    const key = clipped(plainKey(this.key), VALUE_MAX);
+    if (!showsSync) return { [key]: [{ text: clipped(this.visible ?? 'nothing', VALUE_MAX) }] };
+    const cell = (value = 'nothing'): Cell => ({
+      text: value === 'nothing' ? `no ${key}` : `${key} = ${clipped(value, VALUE_MAX)}`,
+    });
+    const isPending = this.visible !== this.durable;
+    const memory: Cell =
+      this.lost !== undefined
+        ? { ...cell(this.lost), note: 'lost', is: 'lost' }
+        : { ...cell(this.visible), ...(isPending && { note: 'not synced', is: 'pending' }) };
+    const isLucky = this.lucky !== undefined && this.lucky === this.durable;
+    return { memory: [memory], disk: [{ ...cell(this.durable), ...(isLucky && { note: 'survived by chance' }) }] };
+  }
+
+  private complete(write: ReportEvent<'write'>['data'] | undefined): void {
+    if (write === undefined) return;
+    const { batch = [], sync } = write;
+    for (const operation of batch) if (operation.keys?.[0] === this.key) this.applyTransactional(operation);
+    const last = batch.findLast((operation) => this.isRaw(operation));
+    const value = last && (last.value ?? 'nothing');
+    this.visible = value ?? this.visible;
+    this.unsynced.push(value);
+    if (sync && value !== undefined) this.lucky = undefined;
+    if (sync) [this.durable, this.unsynced] = [this.visible, []];
+  }
+
+  private isRaw({ record, family, keys }: RecordFacts): boolean {
+    return record === 'data' && family === this.family && keys?.[0] === this.key;
+  }
+
+  private read(stored: RecordFacts | undefined): void {
+    if (stored !== undefined && this.isRaw(stored) && (stored.value ?? this.visible) !== undefined)
+      this.visible = this.durable = stored.value ?? 'nothing';
+  }
+
+  private applyTransactional({ verb, record, transaction, at, change }: OperationFacts): void {
+    if (record === 'lock')
+      this.lock = verb === 'put' ? { text: `transaction ${transaction}`, is: 'pending' } : undefined;
+    else if (record !== 'write' || verb !== 'put') return;
+    else
+      this.versions.push({ text: `${change} at ${at}`, ...(change !== 'rollback' && { note: `by ${transaction}` }) });
+    this.isTransactional = true;
+  }
+
+  private crash(survived: number): void {
+    const before = this.visible;
+    const kept = this.unsynced.slice(0, survived).findLast((value) => value !== undefined);
+    [this.durable, this.lucky] = [kept ?? this.durable, kept ?? this.lucky];
+    [this.visible, this.unsynced] = [this.durable, []];
+    this.lost = before === this.visible ? undefined : before;
+  }
+}

@@ -1,0 +1,74 @@
+import { decodeColumnFamilyKey } from '#kit/codec/column-family-key';
+import type { KeyValue } from '#kit/engine';
+import { type BackendCursor, ignoreError, type MaybePromise, withValue } from '#kit/engines/engine-backend';
+
+import { levelError } from './level-error';
+import { plainBytes } from './level-database';
+import { addNativeGarbage } from './files/native-garbage';
+import type { LevelEntries, LevelEntry } from './level-snapshot';
+
+/**
+ * Entries per fetch. A round trip to LevelDB's threads costs as much as reading dozens of entries, and on a busy
+ * machine much more. But many requests need only the first entry. So each fetch is larger than the one before.
+ */
+const FIRST_FETCH = 8;
+const LARGEST_FETCH = 1_000;
+
+/** The overhead of a fetched entry in LevelDB's binding: two C++ strings. */
+const NATIVE_ENTRY_BYTES = 96;
+
+/** Prefetches from an iterator of LevelDB and removes the column family from its keys. */
+export class LevelCursor implements BackendCursor {
+  readonly #iterator: MaybePromise<LevelEntries>;
+  #fetched: LevelEntry[] = [];
+  #position = 0;
+  #fetchSize: number;
+  /** The size of the last fetch. LevelDB's binding reserves room for that many entries. */
+  #requested = 0;
+  #isClosed = false;
+
+  /**
+   * @param requireIntact called before each fetch; throws TypeKVError `DiskError` if the database is damaged
+   * @param firstFetch how many entries to fetch first
+   */
+  constructor(
+    iterator: MaybePromise<LevelEntries>,
+    private readonly requireIntact: () => void,
+    firstFetch = FIRST_FETCH,
+  ) {
+    this.#iterator = iterator;
+    this.#fetchSize = Math.min(LARGEST_FETCH, firstFetch);
+    // Avoid an unhandled rejection: each fetch reports the error.
+    ignoreError(iterator);
+  }
+
+  async next(): Promise<KeyValue | undefined> {
+    if (this.#position === this.#fetched.length) await this.#fetch();
+    const entry = this.#fetched[this.#position];
+    if (!entry) return undefined;
+    this.#position++;
+    return { key: decodeColumnFamilyKey(entry[0]), value: plainBytes(entry[1]) };
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    const bytes = this.#fetched.reduce((sum, [key, value]) => sum + key.length + value.length, 0);
+    addNativeGarbage(bytes + NATIVE_ENTRY_BYTES * this.#requested);
+    // The iterator closes after the fetch in flight. Closing the database waits for that.
+    ignoreError(withValue(this.#iterator, (iterator) => iterator.close()));
+  }
+
+  async #fetch(): Promise<void> {
+    this.requireIntact();
+    try {
+      // If the cursor was closed meanwhile, the result does not matter: the caller gets an error anyway.
+      const fetch = (iterator: LevelEntries): MaybePromise<LevelEntry[]> =>
+        this.#isClosed ? [] : iterator.nextv((this.#requested = this.#fetchSize));
+      this.#fetched = await withValue(this.#iterator, fetch);
+      this.#fetchSize = Math.min(LARGEST_FETCH, this.#fetchSize * 4);
+      this.#position = 0;
+    } catch (error) {
+      throw levelError('cannot read', error);
+    }
+  }
+}

@@ -1,0 +1,47 @@
+import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { printError } from '#cli/print';
+import { showProgress } from '#cli/progress/progress';
+import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
+import { evenSample } from '#tools/mutation-testing/explanations/choose-mutants';
+import { printAll } from '#tools/mutation-testing/print-all';
+import { courseParts, selectMutants, selectSuites } from '#tools/mutation-testing/select-mutants';
+import { type Shard, takeShard } from '#tools/mutation-testing/shard';
+
+import { generateMutants } from './generate';
+import { harmlessProblems, readHarmless } from './harmless';
+import { isUnexpected, killGenerated, printGenerated, printGeneratedResult } from './kill-generated';
+
+/** The options of `zoo` that also work with `--generated`. */
+export interface GradingFlags {
+  readonly quick?: boolean;
+  readonly all?: boolean;
+  readonly bug?: string;
+  readonly sample?: number;
+  readonly sampleSeed?: string;
+  readonly shard?: Shard;
+  readonly json?: string;
+  readonly workers?: number;
+}
+
+/** Grades the generated mutants. It also fails if a list of harmless mutants is wrong. */
+export async function gradeGenerated(parts: readonly string[], flags: GradingFlags): Promise<ExitCode> {
+  const { bug, sample, shard, all = false, quick = false, workers } = flags;
+  checkWritable(flags);
+  const names = courseParts(parts, '--generated mutates');
+  showProgress('Generating the mutants');
+  const suites = selectSuites(names);
+  const [mutants, harmless] = [generateMutants(suites), readHarmless(suites)];
+  const selected = selectMutants(names, bug, mutants);
+  const due = selected.filter(({ id }) => all || !harmless.some((listed) => listed.id === id));
+  const drawn = takeShard(evenSample(due, sample, flags.sampleSeed), shard);
+  const skipped = selected.filter((mutant) => !due.includes(mutant));
+  const results = await printAll(flags, drawn.length, printGeneratedResult, (pool, folder) =>
+    killGenerated(drawn, { pool, folder, harmless, isQuick: quick, workers }),
+  );
+  process.stdout.write(printGenerated(results, takeShard(skipped, shard).length));
+  const mistakes = harmlessProblems(harmless, mutants);
+  const problems = writeFile('json', flags.json, () => asJson(results));
+  for (const problem of [...mistakes, ...problems]) printError(problem);
+  if (problems.length > 0 || results.some((result) => result.broken !== undefined)) return EXIT.internalError;
+  return mistakes.length > 0 || results.some(isUnexpected) ? EXIT.failed : EXIT.pass;
+}

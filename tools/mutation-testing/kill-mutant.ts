@@ -1,0 +1,140 @@
+import { join } from 'node:path';
+
+import { EDITION } from '#grader/catalogue/course';
+import { SUITES } from '#grader/catalogue/course-part';
+import { givenPathsOf, mutatedPartsOf } from '#grader/mutants/inject-mutant';
+import type { KnownKill } from '#grader/mutants/known-kills';
+import type { Mutant } from '#grader/mutants/mutants';
+import type { GradePool } from '#grader/run/make-pool';
+import { type PlannedTest, select } from '#grader/run/plan/plan';
+import { foldersFor } from '#grader/run/plan/solution';
+import { runTests } from '#grader/run/run-tests';
+import type { TestRun } from '#grader/run/test-run';
+import { showsHarm } from '#grader/run/unsafe';
+import { OVERLAY } from '#grader/worker/task';
+
+/** The result of one mutant, in the format of `--json`. */
+export interface ZooResult {
+  /** The part whose tests are graded. */
+  readonly part: string;
+  /** The mutant's name. */
+  readonly bug: string;
+  /** The mutant was killed. */
+  readonly caught: boolean;
+  /** The tests that killed the mutant. Without `--all`, this has only the first one. */
+  readonly by: readonly string[];
+  /** The tests in `by` that have shown harm, so that a grade calls the mutant unsafe. */
+  readonly unsafe: readonly string[];
+  /** The property that the first test found violated. `null` if the mutant survived. */
+  readonly rule: string | null;
+  /** The seed that killed the mutant. `null` for a test on real sockets, and if the mutant survived. */
+  readonly seed: number | null;
+  /** The virtual time of the test that killed the mutant. */
+  readonly virtualSeconds: number;
+  /** The number of events in the shrunk run. Measured only with `--shrink`. */
+  readonly eventsShrunk: number | null;
+  /** CPU time of confirming and shrinking the failure. Measured by `--shrink`. */
+  readonly shrinkSeconds: number;
+  /** Why the mutant could not be graded: an edit does not apply, or there was an internal error. */
+  readonly broken?: string;
+}
+
+/** The result of a mutant that no test has killed yet. */
+export function survived({ part, name }: Mutant): ZooResult {
+  return {
+    part,
+    bug: name,
+    caught: false,
+    by: [],
+    unsafe: [],
+    rule: null,
+    seed: null,
+    virtualSeconds: 0,
+    eventsShrunk: null,
+    shrinkSeconds: 0,
+  };
+}
+
+export interface KillOptions {
+  readonly pool: GradePool;
+  /** The folder that `injectMutant` has written. It needs only the parts that the mutant changes. */
+  readonly folder: string;
+  /**
+   * The folder of the other parts. All mutants share it, because a worker reuses compiled and optimized code only for
+   * files with the same path.
+   */
+  readonly reference: string;
+  /** The test and the seed that are recorded as killing this mutant. If given, only they are run. */
+  readonly known: KnownKill | undefined;
+  /** Whether to continue after the first test that kills the mutant, to find all tests that do. */
+  readonly all: boolean;
+  /** With `all`: stop at the first test that shows harm. Default: false. */
+  readonly untilUnsafe?: boolean;
+  /** Shrink the failing run. */
+  readonly shrink: boolean;
+  /** Chooses the runs and their order, given the tests of the mutant's part. Default: the order of the catalogue. */
+  readonly order?: (tests: readonly PlannedTest[], mutant: Mutant) => readonly PlannedTest[];
+}
+
+/** Grades the mutant's part, test by test, until one test kills it. */
+export async function killMutant(
+  mutant: Mutant,
+  { pool, folder, reference, known, all, untilUnsafe = false, shrink, order }: KillOptions,
+): Promise<ZooResult> {
+  const { parts, tests } = select({ parts: [mutant.part] }, EDITION, SUITES);
+  const mutated = mutatedPartsOf(mutant);
+  const unchanged = Object.entries(foldersFor({ name: reference, folder: reference }, parts, new Set()));
+  const unloaded = new Set(givenPathsOf(mutant));
+  const folders = {
+    ...Object.fromEntries(
+      unchanged.map(([part, path]) => [part, mutated.includes(part) ? join(folder, 'reference', part) : path]),
+    ),
+    ...(unloaded.size > 0 && { [OVERLAY]: folder }),
+  };
+  let result = survived(mutant);
+  for (const plan of plansFor(order?.(tests, mutant) ?? tests, known)) {
+    // Rerun a failure in another process to confirm it only if it is to be shrunk. Otherwise this is unnecessary,
+    // because a later run with `--quick` repeats every recorded failure in a new process.
+    const [run] = await runTests(pool, folders, [plan], { course: EDITION, confirm: shrink });
+    for (const path of run!.overlaid) unloaded.delete(path);
+    if (run!.verdict() !== 'pass') result = withFailure(result, run!);
+    if (result.broken !== undefined || (result.caught && !all)) break;
+    if (untilUnsafe && result.unsafe.length > 0) break;
+  }
+  if (result.caught || result.broken !== undefined || unloaded.size === 0) return result;
+  const broken =
+    `No store and no SQL node loads ${[...unloaded].join(', ')} in this suite, so the change has no effect. ` +
+    'Mutate a file that they load.';
+  return { ...result, broken };
+}
+
+function plansFor(all: readonly PlannedTest[], known: KnownKill | undefined): readonly PlannedTest[] {
+  if (known === undefined) return all;
+  const plans = all.filter(({ test }) => test.id === known.test);
+  return plans.map((plan) => (known.seed === null ? plan : { ...plan, firstSeed: known.seed, seeds: 1 }));
+}
+
+/**
+ * Adds a test's failure to the result. The property, seed and time are those of the first test that killed the mutant.
+ */
+function withFailure(result: ZooResult, run: TestRun): ZooResult {
+  const { seed, failure } = run.smallestFailure!;
+  // An internal error is not a kill.
+  if (failure.verdict === 'unknown') return { ...result, broken: failure.message };
+  const unsafe = showsHarm(run.test, failure) ? [...result.unsafe, run.test.id] : result.unsafe;
+  if (result.caught) return { ...result, by: [...result.by, run.test.id], unsafe };
+  const isReal = run.test.kind === 'real';
+  const { virtualSeconds } = run.summary();
+  const eventsShrunk = run.explanation?.eventsShrunk ?? null;
+  return {
+    ...result,
+    caught: true,
+    by: [run.test.id],
+    unsafe,
+    rule: failure.property,
+    seed: isReal ? null : seed,
+    virtualSeconds,
+    eventsShrunk,
+    shrinkSeconds: run.explainSeconds,
+  };
+}
