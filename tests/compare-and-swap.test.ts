@@ -11,9 +11,8 @@ import { KvService, RegionAccess } from '#cluster/store/service/kv-service';
 import { PROJECT_ROOT } from '#grader/root';
 import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 import { bytesOf } from '#kit/bytes';
-import { decodeText } from '#kit/decode-text';
 
-const RECIPE = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'examples', 'latched-kv-service.ts')));
+const RECIPE = readFileSync(join(PROJECT_ROOT, 'docs', 'examples', 'latched-kv-service.ts'), 'utf8');
 
 interface Service extends Pick<KvService, 'rawPut' | 'rawDelete'> {
   rawCompareAndSwap(request: object): Promise<{ swapped: boolean }>;

@@ -13,7 +13,6 @@ import { type Zippable, zipSync } from 'fflate';
 import { injectMutant } from '#grader/mutants/inject-mutant';
 import { findMutants } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#server/system/make-folder';
 
 import { cheats, writeSolution } from './grader/cheat-solution';
@@ -44,7 +43,7 @@ function edited(file: string, text: string | RegExp, by: string): MakeSolution {
   return (folder) => {
     copy('reference', folder);
     const path = join(folder, file);
-    writeFileSync(path, decodeText(readFileSync(path)).replace(text, by));
+    writeFileSync(path, readFileSync(path, 'utf8').replace(text, by));
   };
 }
 

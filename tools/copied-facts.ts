@@ -6,7 +6,6 @@ import type { Finding } from '#cli/checkout';
 import { DOCUMENTS } from '#cli/docs/navigation';
 import { findMutants } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
 
 import { withTables } from './site/table-copies';
@@ -19,7 +18,7 @@ export function checkCopiedFacts(read = readPage): Finding[] {
 /** A missing page counts as empty, because the check of its part reports it. */
 function readPage(file: string): string {
   const path = join(PROJECT_ROOT, file);
-  return existsSync(path) ? decodeText(readFileSync(path)) : '';
+  return existsSync(path) ? readFileSync(path, 'utf8') : '';
 }
 
 function checkTables(file: string, page: string): Finding[] {

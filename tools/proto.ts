@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
 import { assert } from '#kit/assert';
-import { decodeText } from '#kit/decode-text';
 import { describeWithProtoc, findProtoc, runProtoc, type Generation } from './protoc';
 
 export interface ProtoOptions {
@@ -147,5 +146,5 @@ function filesIn(folder: string): string[] {
 }
 
 function contents(path: string): string | undefined {
-  return existsSync(path) ? decodeText(readFileSync(path)) : undefined;
+  return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
 }

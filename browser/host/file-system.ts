@@ -7,10 +7,12 @@ export function writeFiles(contents: Readonly<Record<string, string>>): void {
   for (const [path, text] of Object.entries(contents)) files.set(path, new TextEncoder().encode(text));
 }
 
-export function readFileSync(path: string): Uint8Array {
+export function readFileSync(path: string): Uint8Array;
+export function readFileSync(path: string, encoding: 'utf8'): string;
+export function readFileSync(path: string, encoding?: 'utf8'): Uint8Array | string {
   const bytes = files.get(path);
   if (bytes === undefined) throw new Error(`There is no file ${path}.`);
-  return bytes;
+  return encoding === undefined ? bytes : new TextDecoder().decode(bytes);
 }
 
 interface Status {

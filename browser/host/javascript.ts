@@ -5,7 +5,6 @@ import { type Precompiled, precompiledPath } from '#cli/debug/precompiled';
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { showPath } from '#harness/workers/loader/show-path';
 import { SolutionError } from '#harness/workers/loader/solution-error';
-import { decodeText } from '#kit/decode-text';
 
 import { readFileSync, statSync } from './file-system';
 import { SOURCE_START, onSourceLines } from './source-layout';
@@ -43,7 +42,7 @@ export function toJavaScript(file: string, source: string): string {
 
 function readPrecompiled(file: string): Precompiled {
   const path = precompiledPath(file);
-  return statSync(path).isFile() ? (JSON.parse(decodeText(readFileSync(path))) as Precompiled) : null;
+  return statSync(path).isFile() ? (JSON.parse(readFileSync(path, 'utf8')) as Precompiled) : null;
 }
 
 function compileOnce(file: string, text: string, compile: (text: string) => string): string {

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 
 import { type DebuggerPrograms, fromCheckout } from '#cli/checkout';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 
 /** The names of the debugger's prebuilt scripts in the npm package. */
 export const BUILT = { page: 'debugger-page.js', worker: 'debugger-worker.js' } as const;
@@ -14,5 +13,5 @@ export async function loadPrograms(): Promise<DebuggerPrograms> {
 }
 
 function built(name: string): string {
-  return decodeText(readFileSync(join(PROJECT_ROOT, 'dist', name)));
+  return readFileSync(join(PROJECT_ROOT, 'dist', name), 'utf8');
 }

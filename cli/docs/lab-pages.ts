@@ -9,7 +9,6 @@ import { EDITION } from '#grader/catalogue/course';
 import { EXTRA_TESTS_FOLDER } from '#grader/catalogue/tests-of-edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/report/story/html/escape';
-import { decodeText } from '#kit/decode-text';
 import { TYPEKV_FOLDERS, TYPEKV_PARTS, lessonFiles } from '#kit/parts';
 
 import { cheatSheetFile } from './navigation';
@@ -37,7 +36,7 @@ export const LAB_PAGES_FILE = `${EXTRA_TESTS_FOLDER}/pages.json`;
 
 export function labPagesOfEdition(): readonly LabPage[] {
   const file = join(PROJECT_ROOT, LAB_PAGES_FILE);
-  return existsSync(file) ? (JSON.parse(decodeText(readFileSync(file))) as LabPage[]) : [];
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as LabPage[]) : [];
 }
 
 const SEARCH_INDEX = 'assets/search-index.js';

@@ -17,7 +17,6 @@ import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import type { HelpLevel } from '#harness/report/report-data';
 import { isForSolutions, standardName } from '#harness/workers/loader/import-rules';
-import { decodeText } from '#kit/decode-text';
 import { PART_FOLDERS, TYPEKV_PARTS, lessonFiles } from '#kit/parts';
 import { listNames } from '#server/system/list-files';
 
@@ -95,5 +94,5 @@ export function typeFiles(): Readonly<Record<string, string>> {
 }
 
 function read(file: string): string {
-  return decodeText(readFileSync(file));
+  return readFileSync(file, 'utf8');
 }

@@ -12,7 +12,7 @@ import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 import type { HelpLevel } from '#harness/report/report-data';
 import { escapeMarkup } from '#harness/report/story/html/escape';
-import { decodeText, tryDecode } from '#kit/decode-text';
+import { tryDecode } from '#kit/decode-text';
 
 import { withReference } from './edition-page';
 import { type LabPage, codeBlock, withLabPages } from './lab-pages';
@@ -54,7 +54,7 @@ function completeSite(
 ): Promise<SiteFiles> {
   const rendered = join(PROJECT_ROOT, 'dist', site);
   const files = filesOfSite(rendered).map((path) => {
-    const text = withReference(reference, decodeText(readFileSync(join(rendered, path))));
+    const text = withReference(reference, readFileSync(join(rendered, path), 'utf8'));
     return [path, text.replace(OWN_FILE, () => show(fileOfSourcePage(path)))] as const;
   });
   return withPlaygroundData(new Map(files), reference, help);

@@ -1,7 +1,6 @@
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
-import { decodeText } from '#kit/decode-text';
 import { overwriteFile, removeIfEmpty, removeIfExists } from '#server/system/files';
 import { makeFolder } from '#server/system/make-folder';
 
@@ -50,14 +49,14 @@ function writeFiles(folder: string, files: ReadonlyMap<string, string>, listed: 
 
 /** The files of the site in `folder`, by their paths in it. */
 export function readSite(folder: string): ReadonlyMap<string, string> {
-  return new Map(filesOfSite(folder).map((path) => [path, decodeText(readFileSync(join(folder, path)))]));
+  return new Map(filesOfSite(folder).map((path) => [path, readFileSync(join(folder, path), 'utf8')]));
 }
 
 /** The paths of the files of the site in `folder`. Empty if it has no site, or if the list is damaged. */
 export function filesOfSite(folder: string): string[] {
   const manifest = join(folder, MANIFEST);
   try {
-    const paths: unknown = existsSync(manifest) ? JSON.parse(decodeText(readFileSync(manifest))) : [];
+    const paths: unknown = existsSync(manifest) ? JSON.parse(readFileSync(manifest, 'utf8')) : [];
     return Array.isArray(paths) && paths.every(isPath) ? paths : [];
   } catch (error) {
     if (error instanceof SyntaxError) return [];

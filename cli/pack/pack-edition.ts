@@ -18,7 +18,7 @@ import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import { type Edition, thisEdition } from '#grader/edition';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
-import { decodeExactly, decodeText } from '#kit/decode-text';
+import { decodeExactly } from '#kit/decode-text';
 import { pageFile } from '#kit/parts';
 import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isLitter, listNames, treeFiles } from '#server/system/list-files';
@@ -88,7 +88,7 @@ function checkImports(tests: ExtraTestFiles, files: readonly string[]): void {
 
 function choosePassages(site: string, reference: ReadonlySet<string>): void {
   for (const file of filesOfSite(site).map((path) => join(site, path)))
-    writeFileSync(file, withReference(reference, decodeText(readFileSync(file))));
+    writeFileSync(file, withReference(reference, readFileSync(file, 'utf8')));
 }
 
 /**
@@ -251,7 +251,7 @@ export function packFolder(folder: string): string {
  */
 function addCommandOfEdition(folder: string, files: readonly string[]): void {
   const file = join(folder, 'package.json');
-  const fields = { ...(JSON.parse(decodeText(readFileSync(file))) as object), bin: { typekv: 'typekv' } };
+  const fields = { ...(JSON.parse(readFileSync(file, 'utf8')) as object), bin: { typekv: 'typekv' } };
   const hash = createHash('sha256').update(JSON.stringify(fields));
   // `dist/` follows from the other files, and a checkout builds more of it than npm packs.
   for (const path of files.filter((each) => each !== 'package.json' && !each.startsWith('dist/')))

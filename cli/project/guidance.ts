@@ -45,6 +45,6 @@ function guidedIn(settings: string): unknown {
 }
 
 function editionGuidance(): boolean | undefined {
-  const text = decodeText(readFileSync(join(PROJECT_ROOT, 'package.json')));
+  const text = readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8');
   return (JSON.parse(text) as { typekv?: { guided?: boolean } }).typekv?.guided;
 }

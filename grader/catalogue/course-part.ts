@@ -175,7 +175,7 @@ export const GUIDED_STUBS = 'guided-stubs.json';
 export function packedGuidedStubs(): ReadonlyMap<string, string> {
   const file = join(PROJECT_ROOT, 'dist', GUIDED_STUBS);
   if (!existsSync(file)) return new Map();
-  return new Map(Object.entries(JSON.parse(decodeText(readFileSync(file))) as Record<string, string>));
+  return new Map(Object.entries(JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>));
 }
 
 function namesIn(folder: string): readonly string[] {

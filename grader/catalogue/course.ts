@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import type { HelpLevel } from '#harness/report/report-data';
-import { decodeText } from '#kit/decode-text';
 import { pageFile } from '#kit/parts';
 
 import { type CoursePart, PRODUCTION, courseParts, mistakeIn, readPage } from './course-part';
@@ -162,7 +161,7 @@ function foldersOf(parts: readonly CoursePart[]): readonly string[] {
 /** The course that `pack` has written into the TypeKV in the folder `root`. A browser has none of these files. */
 export function readEdition(root: string): Course {
   const file = join(root, 'package.json');
-  const manifest = existsSync(file) ? decodeText(readFileSync(file)) : '{}';
+  const manifest = existsSync(file) ? readFileSync(file, 'utf8') : '{}';
   const { typekv } = JSON.parse(manifest) as { typekv?: HelpSettings & { onlyOwnLabs?: boolean } };
   const files = readExtraTests(join(root, EXTRA_TESTS_FOLDER, EXTRA_TESTS_FILE));
   return new Course({ ...typekv, files, hasOnlyOwnLabs: typekv?.onlyOwnLabs });

@@ -1,8 +1,6 @@
 /** The extra tests of a course as plain data, and their file in an edition. */
 import { existsSync, readFileSync } from 'node:fs';
 
-import { decodeText } from '#kit/decode-text';
-
 import type { OwnLab } from './own-labs';
 
 /** The source files of extra tests. Paths are relative to the course file, and use `/`. */
@@ -27,5 +25,5 @@ export const EXTRA_TESTS_FILE = 'tests.json';
 
 /** Reads a JSON file that TypeKV has written. `undefined` if there is no such file. */
 export function readExtraTests(file: string): ExtraTestFiles | undefined {
-  return existsSync(file) ? (JSON.parse(decodeText(readFileSync(file))) as ExtraTestFiles) : undefined;
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as ExtraTestFiles) : undefined;
 }

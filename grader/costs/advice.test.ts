@@ -6,7 +6,6 @@ import { workloadsOf } from '#grader/catalogue/suites';
 import { anchorOfName } from '#grader/next/slug';
 import { PROJECT_ROOT } from '#grader/root';
 import type { FigureValues } from '#harness/scenario/run-scenario';
-import { decodeText } from '#kit/decode-text';
 
 import { findAdvice } from './advice';
 import { figureName } from './units';
@@ -49,7 +48,7 @@ test('each part of labs 1 to 4 has workloads, and no other part', () => {
 test('each workload links to a heading of a lesson', () => {
   const broken = WORKLOADS.map(({ docs }) => docs).filter((docs) => {
     const [page, anchor] = docs.split('#');
-    const headings = decodeText(readFileSync(join(PROJECT_ROOT, page!))).match(/(?<=^#+ ).*/gm)!;
+    const headings = readFileSync(join(PROJECT_ROOT, page!), 'utf8').match(/(?<=^#+ ).*/gm)!;
     return !headings.some((heading) => anchorOfName(heading) === anchor);
   });
   expect(broken).toEqual([]);

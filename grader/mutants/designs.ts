@@ -6,7 +6,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { listEntries, treeFiles } from '#server/system/list-files';
 
 import type { Files } from './files';
@@ -34,7 +33,7 @@ export function designWith(path: string): string | undefined {
 
 export function designFiles(design: string): Files {
   const paths = treeFiles(PROJECT_ROOT, `${DESIGNS_FOLDER}/${design}`).filter((path) => path.endsWith('.ts'));
-  return new Map(paths.map((path) => [path, decodeText(readFileSync(join(PROJECT_ROOT, path)))]));
+  return new Map(paths.map((path) => [path, readFileSync(join(PROJECT_ROOT, path), 'utf8')]));
 }
 
 /** Moves the files of a design to the folder of its part in `reference/`, and drops the files that were there. */

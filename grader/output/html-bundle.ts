@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { decodeText } from '#kit/decode-text';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { cachedBundle } from '#harness/typescript/cached-bundles';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
@@ -23,7 +22,7 @@ const REPORT_PAGE: PageScript = { name: 'report-page', entryPoint: BUNDLE_OPTION
  * @throws if esbuild is not installed
  */
 export function htmlBundle(script = REPORT_PAGE): string {
-  if (IS_INSTALLED) return decodeText(readFileSync(join(PROJECT_ROOT, 'dist', `${script.name}.js`)));
+  if (IS_INSTALLED) return readFileSync(join(PROJECT_ROOT, 'dist', `${script.name}.js`), 'utf8');
   const { code, inputs } = cachedBundle(PROJECT_ROOT, BUNDLE_OPTIONS, script.entryPoint);
   return withLicences(code, inputs);
 }

@@ -3,7 +3,6 @@ import { posix, resolve } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { assert } from '#kit/assert';
-import { decodeText } from '#kit/decode-text';
 import { listNames } from '#server/system/list-files';
 import { withSlashes } from '#server/system/paths';
 
@@ -75,5 +74,5 @@ function noticeOf(folder: string, sources: readonly string[]): string {
 }
 
 function read(path: string): string {
-  return decodeText(readFileSync(resolve(PROJECT_ROOT, path)));
+  return readFileSync(resolve(PROJECT_ROOT, path), 'utf8');
 }

@@ -79,7 +79,7 @@ export function typekvState(root: string, before?: TypekvState): TypekvState | u
  * source: people also keep submissions, results and sites there.
  */
 function sourceFolders(root: string): readonly string[] {
-  const { imports } = JSON.parse(decodeText(readFileSync(join(root, 'package.json')))) as { imports: object };
+  const { imports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { imports: object };
   const folders = new Set(JSON.stringify(imports).match(/(?<="\.\/)[^/"]+(?=\/)/g));
   return [...folders].filter((folder) => !NOT_OWN.includes(folder));
 }

@@ -6,7 +6,6 @@ import { cacheFolder, readCache, writeCache } from '#grader/cache-folder';
 import { isFileError } from '#grader/file-error';
 import type { Solution } from '#grader/run/plan/solution';
 import { isRecord } from '#harness/workers/pool/protocol';
-import { decodeText } from '#kit/decode-text';
 import { discardFiles, realPath } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
 
@@ -38,10 +37,7 @@ export class SolutionCache<Entry> {
     const { name, isEntry } = this;
     if (isEntry === undefined) return {};
     try {
-      const content = JSON.parse(decodeText(readFileSync(join(cacheFolder(name), this.file)))) as Record<
-        string,
-        object
-      >;
+      const content = JSON.parse(readFileSync(join(cacheFolder(name), this.file), 'utf8')) as Record<string, object>;
       return Object.fromEntries(
         Object.entries(content[name]!).filter(([, entry]) => isRecord(entry) && isEntry(entry)),
       );

@@ -7,7 +7,6 @@ import { type TestPlace, definitionOf, placeInTests } from '#grader/catalogue/te
 import { PROJECT_ROOT } from '#grader/root';
 import type { FailureOrigin } from '#harness/scenario/failure-origin';
 import type { PrintedFrame } from '#harness/trace/stack-frame';
-import { decodeText } from '#kit/decode-text';
 
 /** The functions that call a test, a case or a part. */
 const RUNNER = /(?:catalogue[\\/](?:define-test|test-case)|worker[\\/]run-real)\.ts$/;
@@ -80,7 +79,7 @@ function readFrame(test: GradedTest, frame: PrintedFrame): TestFrame | undefined
 }
 
 function linesOf({ origin }: GradedTest, { file, isExtra }: TestPlace): readonly string[] {
-  return (isExtra ? origin!.files.sources[file]! : decodeText(readFileSync(join(PROJECT_ROOT, file)))).split('\n');
+  return (isExtra ? origin!.files.sources[file]! : readFileSync(join(PROJECT_ROOT, file), 'utf8')).split('\n');
 }
 
 /** A top-level declaration begins with a word in the first column. This needs no parser, which is slow to load. */

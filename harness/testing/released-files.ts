@@ -10,7 +10,6 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from
 import { dirname, join } from 'node:path';
 
 import { assert } from '#kit/assert';
-import { decodeText } from '#kit/decode-text';
 import { listNames, treeFiles } from '#server/system/list-files';
 
 const COPIES_FILE = 'copies.json';
@@ -31,7 +30,7 @@ export class ReleasedFiles {
   /** The files of a release that are stored elsewhere, each with the path of the stored file below `root`. */
   copies(release: string): Record<string, string> {
     const file = join(this.root, release, COPIES_FILE);
-    return existsSync(file) ? (JSON.parse(decodeText(readFileSync(file))) as Record<string, string>) : {};
+    return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>) : {};
   }
 
   /** The sorted paths of all files of a release. */

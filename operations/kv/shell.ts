@@ -13,7 +13,6 @@ import { NoTransactions } from '#cluster/client/transactions/transaction-errors'
 import { type Data, Transaction } from '#server/connect/data';
 import { Database } from '#server/connect/database';
 import type { ClusterClient } from '#server/connect/cluster-client';
-import { decodeText } from '#kit/decode-text';
 
 import { DATA_OPERATIONS } from './data-operations';
 import { LineReader } from './line-reader';
@@ -152,7 +151,7 @@ export class Shell {
 
   private readHistory(): string[] {
     try {
-      return decodeText(readFileSync(this.historyFile))
+      return readFileSync(this.historyFile, 'utf8')
         .split('\n')
         .filter((line) => line !== '');
     } catch {

@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 
 import { ClusterClient } from '#server/connect/cluster-client';
 import { reachCluster } from '#server/connect/find-cluster';
-import { decodeText } from '#kit/decode-text';
 
 import type { Findings } from './findings';
 import type { Load } from './load';
@@ -54,7 +53,7 @@ export class BackupCheck {
     const before = { newKeys: load.newKeys.acknowledged(), sqlTransfers: load.sql?.acknowledged() ?? [] };
     const { directory } = machines.all.at(-1)!;
     await commands.start('kv export', ['kv', 'export', file, '--directory', directory, ...TIMEOUT]).succeeds();
-    const [header] = decodeText(readFileSync(file)).split('\n', 1);
+    const [header] = readFileSync(file, 'utf8').split('\n', 1);
     const { timestamp } = JSON.parse(header!) as { timestamp: string };
     this.expected = { ...before, entries: (await readSnapshot(client, BigInt(timestamp))).entries };
   }

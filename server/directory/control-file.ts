@@ -1,6 +1,5 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeText } from '#kit/decode-text';
 import { realPath } from '#server/system/files';
 
 /** The content of `control.json`: how other processes of this user reach the control API of a running cluster. */
@@ -42,7 +41,7 @@ export function writeControlFile(directory: string, content: ControlFile): void 
 export function readControlFile(directory: string): ControlFile | undefined {
   try {
     const here = originOf(directory);
-    const text = decodeText(readFileSync(fileIn(directory)));
+    const text = readFileSync(fileIn(directory), 'utf8');
     // The supervisor of an earlier release records no origin.
     const { port, token, origin = here } = JSON.parse(text) as Partial<ControlFile & { origin: Origin }>;
     if (origin.inode !== here.inode && origin.path !== here.path) return undefined;

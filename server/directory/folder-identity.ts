@@ -14,7 +14,6 @@ import {
   UPGRADED,
   upgradedIdentity,
 } from '#cluster/cluster-identity';
-import { decodeText } from '#kit/decode-text';
 import { TypeKVError } from '#kit/errors';
 import { LAB_FILES } from '#server/leveldb/files/format-file';
 import { writeDurably } from '#server/system/files';
@@ -89,7 +88,7 @@ export function markFolder(folder: string, { cluster, storeId }: StoreIdentity):
 function ownerOf(folder: string): StoreIdentity | undefined {
   const file = join(folder, NAME);
   try {
-    const { cluster, storeId } = JSON.parse(decodeText(readFileSync(file))) as Partial<StoreIdentity>;
+    const { cluster, storeId } = JSON.parse(readFileSync(file, 'utf8')) as Partial<StoreIdentity>;
     if (!isIdentity(cluster) || !Number.isSafeInteger(storeId)) throw new Error('it names no cluster and store');
     return { cluster, storeId: storeId! };
   } catch (error) {

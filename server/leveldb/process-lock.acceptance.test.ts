@@ -2,8 +2,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { isLocked } from '#server/leveldb/level-error';
-
+import { isLocked } from './level-error';
 import { takeLock } from './process-lock';
 
 let folder: string;

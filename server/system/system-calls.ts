@@ -1,8 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 
-import { decodeText } from '#kit/decode-text';
-
 /**
  * The system calls that `System` uses. None of them throws, because a process can end at any moment, and a program may
  * not be installed.
@@ -29,7 +27,7 @@ export const SYSTEM_CALLS: SystemCalls = {
     const { status, stdout } = spawnSync(program, words, { encoding: 'utf8', timeout: RUN_MS_MAX });
     return status === 0 ? stdout : undefined;
   },
-  read: (file) => attempt(() => decodeText(readFileSync(file))),
+  read: (file) => attempt(() => readFileSync(file, 'utf8')),
   list: (folder) => attempt(() => readdirSync(folder)),
   kill: (id) => void attempt(() => process.kill(id, 'SIGKILL')),
 };

@@ -4,7 +4,6 @@
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 
-import { decodeText } from '#kit/decode-text';
 import {
   type GradescopeGrade,
   type GradescopePolicy,
@@ -19,7 +18,7 @@ const GRADE = fields<GradescopeGrade>({
   tests: optional(list(fields({ number: text, score: number, max_score: number }))),
 });
 
-const read = (file: string): unknown => JSON.parse(decodeText(readFileSync(file)));
+const read = (file: string): unknown => JSON.parse(readFileSync(file, 'utf8'));
 
 const [policy, metadata, results] = process.argv.slice(2) as [string, string, string];
 try {

@@ -8,7 +8,6 @@ import { type AutograderStep, fromCheckout } from '#cli/checkout';
 import { packEdition } from '#cli/pack/pack-edition';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { shellCommand } from '#grader/shell-command';
-import { decodeText } from '#kit/decode-text';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import type { GradescopePolicy } from '#teach/course/gradescope-score';
 
@@ -67,7 +66,7 @@ async function programOf(step: AutograderStep): Promise<Uint8Array> {
 }
 
 function template(name: string, values: Readonly<Record<string, string>>): string {
-  const text = decodeText(readFileSync(join(PROJECT_ROOT, 'teach', 'gradescope', 'template', name)));
+  const text = readFileSync(join(PROJECT_ROOT, 'teach', 'gradescope', 'template', name), 'utf8');
   return text.replace(/@([A-Z_]+)@/g, (_, key: string) => values[key]!);
 }
 

@@ -7,7 +7,6 @@ import { EDITION } from '#grader/catalogue/course';
 import { isStub } from '#grader/next/find-stub';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
-import { decodeText } from '#kit/decode-text';
 import { treeFiles } from '#server/system/list-files';
 
 import { standardFiles } from './part-files';
@@ -242,8 +241,7 @@ test('a link is not followed', async () => {
 test('every stub is recognized, but no solution, and no stub with one written function', () => {
   const wrong = (name: string, expected: boolean): string[] =>
     treeFiles(PROJECT_ROOT, name).filter(
-      (file) =>
-        file.endsWith('.ts') && isStub(decodeText(readFileSync(join(PROJECT_ROOT, file))), EDITION) !== expected,
+      (file) => file.endsWith('.ts') && isStub(readFileSync(join(PROJECT_ROOT, file), 'utf8'), EDITION) !== expected,
     );
   expect([...wrong('labs', true), ...wrong('reference', false)]).toEqual([]);
   for (const body of ['', 'engine.open();', 'return {};'])

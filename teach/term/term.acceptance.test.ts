@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { work } from '#teach/hand-in/testing/sample-hand-ins';
 
 import { SampleTerm, solution } from './testing/sample-term';
@@ -27,7 +26,7 @@ function course({ top = 'late-budget: 3 days', a = LATE, b = LATE } = {}): void 
 }
 
 test('the example of docs/course-file.md gives the scores of the page, also in the files to import', async () => {
-  const page = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'course-file.md')));
+  const page = readFileSync(join(PROJECT_ROOT, 'docs', 'course-file.md'), 'utf8');
   sample.write({ 'course.yml': /```yaml\n([^`]*late-budget[^`]*)```/.exec(page)![1]!, 'roster.csv': ROSTER });
   const both = (at: string) => ['ada', 'bob'].map((by) => ({ by, at }));
   const store = await sample.gradeUploads('store', both('2027-02-15T12:00:00-05:00'));

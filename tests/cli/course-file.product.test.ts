@@ -9,7 +9,6 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import type { ClassResults } from '#teach/class/results';
 
 import { runTypekv } from './testing/run-typekv';
@@ -29,7 +28,7 @@ function handIn(times: Readonly<Record<string, string | undefined>>): void {
 }
 
 test('the example gives the scores of the page, and no score for an unknown time', async () => {
-  const page = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'course-file.md')));
+  const page = readFileSync(join(PROJECT_ROOT, 'docs', 'course-file.md'), 'utf8');
   writeFileSync(join(folder, 'course.yml'), /```yaml\n(.*?)```/s.exec(page)![1]!);
   const words = /^\$ npx typekv (class .*)$/m.exec(page)![1]!.split(' ');
   const time = '2027-03-04 09:00:00.000000000 Z';

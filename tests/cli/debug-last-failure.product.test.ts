@@ -11,7 +11,6 @@ import { InputFiles } from '#grader/result-cache/test-inputs';
 import { findSolution } from '#grader/run/plan/solution';
 import type { GradeResults } from '#grader/run/results';
 import { breakReference } from '#grader/run/testing/broken-solution';
-import { decodeText } from '#kit/decode-text';
 
 import { type Ended, debugTypekv, runTypekv } from './testing/run-typekv';
 
@@ -23,7 +22,7 @@ function solutionWith(path: string, ...edits: (readonly [old: string, replacemen
   const { folder, discard } = breakReference({});
   discards.push(discard);
   const file = join(folder, path);
-  let text = decodeText(readFileSync(file));
+  let text = readFileSync(file, 'utf8');
   for (const [old, replacement] of edits) {
     expect(text).toContain(old);
     text = text.replace(old, replacement);
@@ -126,7 +125,7 @@ test('a file that is saved during the grade counts as changed', async () => {
   const json = join(folder, 'results.json');
   await grade('lab2aa', '--test', 'one-vote', '--json', json);
   appendFileSync(file, '// Saved meanwhile.\n');
-  const { tests } = (JSON.parse(decodeText(readFileSync(json))) as GradeResults).parts[0]!;
+  const { tests } = (JSON.parse(readFileSync(json, 'utf8')) as GradeResults).parts[0]!;
   new LastFailure(findSolution(folder, EDITION), EDITION).save(tests, { assumed: new Set(), files });
   expect((await pressF5()).stdout).toContain('because your files have changed since the grade');
 });

@@ -8,7 +8,6 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { PARTS, lessonFiles } from '#kit/parts';
 
 import { type AllowedChoice, problemsOfChoices } from './allowed-choices';
@@ -19,8 +18,8 @@ const FOLDER = join(__dirname, 'allowed-choices');
 const PAGES = lessonFiles(PARTS).map((file) => basename(file, '.md'));
 
 test.each(PAGES)('each choice on the page %s has a variation', (page) => {
-  const sentences = pageSentences(decodeText(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`))));
-  const choices = JSON.parse(decodeText(readFileSync(join(FOLDER, `${page}.json`)))) as AllowedChoice[];
+  const sentences = pageSentences(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`), 'utf8'));
+  const choices = JSON.parse(readFileSync(join(FOLDER, `${page}.json`), 'utf8')) as AllowedChoice[];
   expect(problemsOfChoices(page, sentences, choices, new Set(VARIATIONS.map(({ id }) => id)))).toEqual([]);
 });
 

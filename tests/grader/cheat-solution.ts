@@ -13,7 +13,6 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 
-import { decodeText } from '#kit/decode-text';
 import { PROJECT_ROOT } from '#grader/root';
 import { assert } from '#kit/assert';
 
@@ -148,7 +147,7 @@ export function cheats(): readonly Cheat[] {
       base = 'delete',
       links = {},
       fifos = [],
-    }: Settings = existsSync(settings) ? (JSON.parse(decodeText(readFileSync(settings))) as Settings) : {};
+    }: Settings = existsSync(settings) ? (JSON.parse(readFileSync(settings, 'utf8')) as Settings) : {};
     return { name, base: BASES[base], links, fifos };
   });
 }
@@ -180,7 +179,7 @@ function addCheat(folder: string, { name, links, fifos }: Cheat): void {
 }
 
 function change(file: string, changes: readonly (readonly [string, string])[]): void {
-  let text = decodeText(readFileSync(file));
+  let text = readFileSync(file, 'utf8');
   for (const [before, after] of changes) {
     assert(text.includes(before), `${file} no longer contains ${before}`);
     text = text.replace(before, () => after);

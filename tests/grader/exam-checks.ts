@@ -18,7 +18,6 @@ import type { PartFolders } from '#grader/worker/task';
 import type { BrokenClause } from '#harness/report/story/clue';
 import { differs } from '#harness/report/story/comparison';
 import type { Failure } from '#harness/verdict/verdict';
-import { decodeText } from '#kit/decode-text';
 
 /** @param folder has the folders of the parts */
 export function examOf(
@@ -72,7 +71,7 @@ async function withChange<Result>(
   const home = mkdtempSync(join(tmpdir(), 'typekv-exam-'));
   try {
     cpSync(folder, home, { recursive: true, filter: (path) => !/^.lab[5-7]/.test(path.slice(folder.length)) });
-    const lines = decodeText(readFileSync(join(home, file))).split(/\r?\n/);
+    const lines = readFileSync(join(home, file), 'utf8').split(/\r?\n/);
     expect(lines.splice(line - 1, before.split('\n').length, after).join('\n')).toBe(before);
     writeFileSync(join(home, file), lines.join('\n'));
     return await use(home);

@@ -11,7 +11,6 @@ import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
-import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
 
 jest.setTimeout(600_000);
@@ -27,7 +26,7 @@ beforeAll(() => void (pool = makePool(2)));
 afterAll(() => pool.close());
 
 function assumedBy(page: string): string[] {
-  const [beginning] = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`))).split('\n## ');
+  const [beginning] = readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`), 'utf8').split('\n## ');
   return [...beginning!.matchAll(/--assume ([\w,]+)/g)].map(([, parts]) => parts!);
 }
 

@@ -11,7 +11,6 @@ import { join } from 'node:path';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { readKnownKills } from '#grader/mutants/known-kills';
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
 
 import { type PageSentence, pageSentences } from './page-sentences';
@@ -41,7 +40,7 @@ function knownTo(page: string): Known {
 test.each(PAGES)(
   'each requirement on the page %s is graded and has a mutant, or the page says that it is not graded',
   (page) => {
-    const sentences = pageSentences(decodeText(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`))));
+    const sentences = pageSentences(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`), 'utf8'));
     expect(problemsOf(page, sentences, readRequirements(page), knownTo(page))).toEqual([]);
   },
 );

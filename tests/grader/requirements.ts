@@ -3,7 +3,6 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import type { KnownKill, KnownKills } from '#grader/mutants/known-kills';
-import { decodeText } from '#kit/decode-text';
 
 import type { PageSentence } from './page-sentences';
 
@@ -54,7 +53,7 @@ const FOLDER = join(__dirname, 'requirements');
 export const PAGES: readonly string[] = readdirSync(FOLDER).map((file) => basename(file, '.json'));
 
 export function readRequirements(page: string): readonly Requirement[] {
-  return JSON.parse(decodeText(readFileSync(join(FOLDER, `${page}.json`)))) as Requirement[];
+  return JSON.parse(readFileSync(join(FOLDER, `${page}.json`), 'utf8')) as Requirement[];
 }
 
 export const NOT_GRADED_MARK = '(Not graded.)';

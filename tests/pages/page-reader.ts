@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { readControlFile } from '#server/directory/control-file';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
@@ -93,7 +92,7 @@ export class PageReader {
 
   /** @throws at the first step that does not do what the page says */
   async follow({ page, sections, skipped = {}, before = {}, varying = [] }: Walk): Promise<void> {
-    const steps = readSteps(decodeText(readFileSync(join(PROJECT_ROOT, page))), sections);
+    const steps = readSteps(readFileSync(join(PROJECT_ROOT, page), 'utf8'), sections);
     const begins = (step: Step, start: string): boolean => step.kind === 'command' && step.text.startsWith(start);
     for (const step of steps) {
       for (const [start, act] of Object.entries(before)) if (begins(step, start)) await act(this);

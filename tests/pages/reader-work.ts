@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { zipSync } from 'fflate';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { sampleCourse } from '#teach/own-tests/testing/sample-course';
 
@@ -16,7 +15,7 @@ import type { PageReader } from './page-reader';
 export function writeUnsyncedLab1(project: string): void {
   cpSync(join(PROJECT_ROOT, 'reference', 'lab1'), join(project, 'labs', 'lab1'), { recursive: true });
   const file = join(project, 'labs', 'lab1', 'standalone-storage.ts');
-  writeFileSync(file, decodeText(readFileSync(file)).replace('{ sync: true }', '{ sync: false }'));
+  writeFileSync(file, readFileSync(file, 'utf8').replace('{ sync: true }', '{ sync: false }'));
 }
 
 /** The name and the bytes of the package, which all readers share. */

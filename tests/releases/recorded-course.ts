@@ -13,7 +13,6 @@ import { pagesIn } from '#grader/exam/sheets/paper';
 import { PROJECT_ROOT } from '#grader/root';
 import { VERSION } from '#grader/version';
 import { RELEASED_FILES } from '#harness/testing/released-files';
-import { decodeText } from '#kit/decode-text';
 import { treeFiles } from '#server/system/list-files';
 import type { ClassResults } from '#teach/class/results';
 import { CheckoutProgram } from '#tools/release/checkout-program';
@@ -34,7 +33,7 @@ export function testRecordedCourse(release: string): void {
     for (const folder of [recorded, home]) rmSync(folder, { recursive: true });
   });
 
-  const read = (name: string, folder = home): string => decodeText(readFileSync(join(folder, name)));
+  const read = (name: string, folder = home): string => readFileSync(join(folder, name), 'utf8');
   const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
   const totals = (folder: string): string[] =>
     parse<{ total: string }>(read('term/term.csv', folder), { bom: true, columns: true }).map(({ total }) => total);

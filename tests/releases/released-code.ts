@@ -9,7 +9,6 @@ import { type AnyNode, parse } from 'acorn';
 import { EDITION } from '#grader/catalogue/course';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import type { PartFolders } from '#grader/worker/task';
-import { decodeText } from '#kit/decode-text';
 
 /** Releases share most of their files, so each source text is compiled only once. */
 const hashBySource = new Map<string, string>();
@@ -22,7 +21,7 @@ export function compiledCode(folder: string): string {
   return files
     .sort()
     .map((name) => {
-      const source = decodeText(readFileSync(join(folder, name)));
+      const source = readFileSync(join(folder, name), 'utf8');
       if (!hashBySource.has(source)) hashBySource.set(source, hashSyntax(source));
       return `${name} ${hashBySource.get(source)!}`;
     })

@@ -1,8 +1,6 @@
 /** Reads the processor time of a process and its descendants. It needs Linux. */
 import { readFileSync } from 'node:fs';
 
-import { decodeText } from '#kit/decode-text';
-
 /** The unit of the times in `/proc/PID/stat`. */
 export const TICKS_PER_SECOND = 100;
 
@@ -20,7 +18,7 @@ export function sampleTree(pid: number, ticks: Map<number, number>): void {
 /** Empty if the process has ended. */
 function readOfProcess(pid: number, file: string): string {
   try {
-    return decodeText(readFileSync(`/proc/${pid}/${file}`));
+    return readFileSync(`/proc/${pid}/${file}`, 'utf8');
   } catch {
     return '';
   }

@@ -17,7 +17,7 @@ export const FIGURES_FOLDER = join(PROJECT_ROOT, 'docs', 'figures');
 /** `undefined` if no figure has this name. */
 export function readFigure(name: string): Figure | undefined {
   const file = join(FIGURES_FOLDER, `${name}.json`);
-  return existsSync(file) ? (JSON.parse(decodeText(readFileSync(file))) as Figure) : undefined;
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Figure) : undefined;
 }
 
 /** The id of the run that the debugger opens for a figure. A free run has as many stores as the figure, at least 3. */

@@ -109,10 +109,6 @@ test('layout covers all folders', () => {
   expect(filesWith('layout')).toEqual(new Set(LINTED));
 });
 
-test('decode-text covers TypeScript, but not tests', () => {
-  expect(filesWith('decode-text')).toEqual(without(LINTED, /\.(?:test\.ts|bench\.ts|js)$/));
-});
-
 test('unused arguments are errors, but not in a stub', () => {
   expect(filesWith('no-unused-vars')).toEqual(without(LINTED, /^labs\//));
 });

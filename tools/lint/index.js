@@ -4,7 +4,6 @@
 module.exports = {
   meta: { name: 'typekv' },
   rules: {
-    'decode-text': require('./decode-text'),
     layout: require('./layout'),
     'no-literal-spread': require('./no-literal-spread'),
     'no-node-api': require('./no-node-api'),

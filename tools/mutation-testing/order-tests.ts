@@ -11,7 +11,6 @@ import { join } from 'node:path';
 import { readKnownKills } from '#grader/mutants/known-kills';
 import { PROJECT_ROOT } from '#grader/root';
 import type { GradeResults, TestResult } from '#grader/run/results';
-import { decodeText } from '#kit/decode-text';
 import { PARTS, PART_FOLDERS } from '#kit/parts';
 
 /** A test that kills no mutant is credited with this many kills, so that such tests are also ordered cheapest first. */
@@ -20,7 +19,7 @@ const UNKNOWN_KILLS = 0.1;
 /** The minimum time of a test, in seconds. Shorter times appear as 0 in the results. */
 const MIN_SECONDS = 0.01;
 
-const results = JSON.parse(decodeText(readFileSync(process.argv[2]!))) as GradeResults;
+const results = JSON.parse(readFileSync(process.argv[2]!, 'utf8')) as GradeResults;
 const killers = Object.values(readKnownKills()).map(({ test }) => test);
 
 function killsPerSecond({ id, cpuSeconds, seedsRun }: TestResult): number {

@@ -20,7 +20,6 @@ import { htmlBundle } from '#grader/output/html-bundle';
 import { withLicences } from '#grader/output/licence-notices';
 import { bundleProgram } from '#harness/typescript/bundled-program';
 import { compilerCommand } from '#grader/run/compiler';
-import { decodeText } from '#kit/decode-text';
 import { treeFiles } from '#server/system/list-files';
 
 const ROOT = join(__dirname, '..', '..');
@@ -63,7 +62,7 @@ export function writeTypes(output: string, ...options: readonly string[]): void 
 function writeTypesWithMaps(output: string): void {
   writeTypes(output, '--declarationMap');
   for (const path of treeFiles(output, '.').filter((each) => each.endsWith('.d.ts.map'))) {
-    const map = JSON.parse(decodeText(readFileSync(join(output, path)))) as object;
+    const map = JSON.parse(readFileSync(join(output, path), 'utf8')) as object;
     const source = posix.relative(posix.dirname(`/dist/${path}`), `/${path.replace(/\.d\.ts\.map$/, '.ts')}`);
     writeFileSync(join(output, path), JSON.stringify({ ...map, sources: [source] }));
   }

@@ -10,7 +10,6 @@ import { buildSync } from 'esbuild';
 import { runNpm } from '#cli/package-manager';
 import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
 
 import { CLIENT_MODULE, FOR_NODE, writeTypes } from './build';
@@ -72,7 +71,7 @@ function bundleClient(): string {
 
 function clientManifest(): Manifest & Readonly<Record<string, unknown>> {
   const { version, license, engines, dependencies } = JSON.parse(
-    decodeText(readFileSync(join(PROJECT_ROOT, 'package.json'))),
+    readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8'),
   ) as Manifest;
   const [main, types] = ['./index.js', `./types/${CLIENT_MODULE}.d.ts`];
   return {
@@ -98,7 +97,7 @@ function copyTypes(source: string, target: string): void {
   const modules = new Set([CLIENT_MODULE]);
   for (const path of modules) {
     const folder = posix.dirname(path);
-    const text = decodeText(readFileSync(join(source, `${path}.d.ts`))).replaceAll(
+    const text = readFileSync(join(source, `${path}.d.ts`), 'utf8').replaceAll(
       /(?<=(?:from |import\()['"])[#.][^'"]+/g,
       (name) => {
         const imported = name.startsWith('#') ? name.slice(1) : posix.join(folder, name);

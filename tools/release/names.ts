@@ -4,7 +4,6 @@ import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { RELEASED_FILES } from '#harness/testing/released-files';
-import { decodeText } from '#kit/decode-text';
 import { formatReleaseLists, parseReleaseLists } from '#releases/release-lists';
 
 /** Lists of names, by their owner. Example: `{ 'typekv proto': ['--check'] }`. */
@@ -33,20 +32,20 @@ export const RELEASES: readonly string[] = RELEASED_FILES.releases();
 
 /** The abbreviated commit of each release, by its name, from the table in `releases/README.md`. */
 export function releaseCommits(): ReadonlyMap<string, string> {
-  const page = decodeText(readFileSync(join(PROJECT_ROOT, 'releases/README.md')));
+  const page = readFileSync(join(PROJECT_ROOT, 'releases/README.md'), 'utf8');
   const rows = page.matchAll(/^\| (?:the|version) (\S+)[^|]*\| `([\da-f]{7,})` \|/gm);
   return new Map(Array.from(rows, ([, name, commit]) => [name!, commit!]));
 }
 
 export function readJson<Value>(...path: string[]): Value {
-  return JSON.parse(decodeText(readFileSync(join(...path)))) as Value;
+  return JSON.parse(readFileSync(join(...path), 'utf8')) as Value;
 }
 
 /** In this file, each owner begins with its group: `commands typekv proto`. */
 const NAMES_FILE = join(PROJECT_ROOT, 'tests/releases/names.json');
 
 function readAllNames(): Map<string, Names> {
-  return parseReleaseLists(decodeText(readFileSync(NAMES_FILE)));
+  return parseReleaseLists(readFileSync(NAMES_FILE, 'utf8'));
 }
 
 export function readNames(release: string): ReleasedNames {

@@ -21,7 +21,6 @@ import { basename, join } from 'node:path';
 import { commentHashes, RELEASED_COMMENTS_FILE } from '#cli/project/merge/merge-doc-comment';
 import { PROJECT_ROOT } from '#grader/root';
 import { RELEASED_FILES } from '#harness/testing/released-files';
-import { decodeText } from '#kit/decode-text';
 
 import { CheckoutProgram } from './checkout-program';
 import { commandNames } from './command-names';
@@ -125,8 +124,8 @@ function testIds(root: string): string[] {
 /** Lets `update` tell the doc comments of these files from a student's notes. */
 function addComments(files: readonly string[]): void {
   const sources = files.filter((file) => !NOT_RECORDED.test(basename(file)));
-  const added = sources.flatMap((file) => commentHashes(decodeText(readFileSync(file))));
-  const known = decodeText(readFileSync(RELEASED_COMMENTS_FILE)).match(/\S+/g)!;
+  const added = sources.flatMap((file) => commentHashes(readFileSync(file, 'utf8')));
+  const known = readFileSync(RELEASED_COMMENTS_FILE, 'utf8').match(/\S+/g)!;
   const hashes = [...new Set([...known, ...added])].sort().join(' ');
   writeFileSync(RELEASED_COMMENTS_FILE, `${hashes.replaceAll(/((?:\S+ ){12}\S+) /g, '$1\n')}\n`);
 }

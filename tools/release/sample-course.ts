@@ -6,7 +6,6 @@ import { cpSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'no
 import { dirname, join, relative } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
-import { decodeText } from '#kit/decode-text';
 
 import { CheckoutProgram } from './checkout-program';
 
@@ -101,6 +100,6 @@ export async function recordCourse(root: string, folder: string, target: string)
   await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
   await typekv.run(COURSE_COMMANDS.exam);
   const record = join(home, 'grades/.finished/_class.json');
-  writeFileSync(record, decodeText(readFileSync(record)).replaceAll(JSON.stringify(home).slice(1, -1), '/course'));
+  writeFileSync(record, readFileSync(record, 'utf8').replaceAll(JSON.stringify(home).slice(1, -1), '/course'));
   cpSync(home, target, { recursive: true, filter: (file) => !NOT_RECORDED.test(relative(home, file)) });
 }

@@ -9,7 +9,6 @@ import { parse } from 'csv-parse/sync';
 
 import { EXIT } from '#cli/exit-codes';
 import type { GradeResults } from '#grader/run/results';
-import { decodeText } from '#kit/decode-text';
 import { freePorts } from '#server/supervisor/free-ports';
 import { SqlClient } from '#sql/protocol/sql-client';
 
@@ -25,7 +24,7 @@ const FAILING_TEST = 'acknowledged-survives-crash';
 export function writeFailingSolution(root: string, solution: string): void {
   cpSync(join(root, 'reference'), solution, { recursive: true, filter: (file) => !file.endsWith('.test.ts') });
   const file = join(solution, 'lab1', 'standalone-storage.ts');
-  writeFileSync(file, decodeText(readFileSync(file)).replaceAll('{ sync: true }', '{ sync: false }'));
+  writeFileSync(file, readFileSync(file, 'utf8').replaceAll('{ sync: true }', '{ sync: false }'));
 }
 
 /**
@@ -44,7 +43,7 @@ export async function sampleGrades(typekv: CheckoutProgram, has: HasName, folder
   const fields: Record<string, string[]> = {
     'grade --json': jsonFields(readJson(at('json'))),
     'grade --gradescope': jsonFields(readJson(at('gradescope'))),
-    'grade --junit': xmlFields(decodeText(readFileSync(at('junit')))),
+    'grade --junit': xmlFields(readFileSync(at('junit'), 'utf8')),
     'soak --json': jsonFields(readJson(at('soak'))),
     'zoo --json': jsonFields(readJson(at('zoo'))),
   };
@@ -52,7 +51,7 @@ export async function sampleGrades(typekv: CheckoutProgram, has: HasName, folder
     await typekv.run(['class', at('ada'), '--parts', 'lab1', ...test, '--workers', '1', '--out', at('class')]);
     fields['class.json'] = jsonFields(readJson(at('class/class.json')));
     fields['times.json'] = jsonFields(readJson(at('class/times.json')));
-    fields['class.csv'] = parse(decodeText(readFileSync(at('class/class.csv'))))[0]!;
+    fields['class.csv'] = parse(readFileSync(at('class/class.csv'), 'utf8'))[0]!;
   }
   return fields;
 }

@@ -18,7 +18,6 @@ import { decodeEntities } from '#grader/next/markdown';
 import { PROJECT_ROOT } from '#grader/root';
 import { STRICT_VARIABLE } from '#grader/run/explain/omissions';
 import { UsageError } from '#grader/usage-error';
-import { decodeText } from '#kit/decode-text';
 import { copyFiles, discardFiles, makeTemporaryFolder, writeFiles } from '#server/system/files';
 import { treeFiles } from '#server/system/list-files';
 import { readMutant } from '#teach/labs/check/mutant-file';
@@ -145,5 +144,5 @@ function withStablePlace(text: string): string {
 }
 
 function read(file: string): string {
-  return decodeText(readFileSync(file));
+  return readFileSync(file, 'utf8');
 }

@@ -5,7 +5,6 @@ import * as ts from 'typescript';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/report/story/html/escape';
-import { decodeText } from '#kit/decode-text';
 import { cell, codeCell, htmlTable } from '#teach/markdown/html-table';
 
 import { withValues } from './type-values';
@@ -25,7 +24,7 @@ export interface Field {
 export function fieldsOf(file: string, name: string): readonly Field[] | undefined {
   const path = join(PROJECT_ROOT, file);
   if (!existsSync(path)) return undefined;
-  const source = ts.createSourceFile(path, decodeText(readFileSync(path)), ts.ScriptTarget.ES2022, true);
+  const source = ts.createSourceFile(path, readFileSync(path, 'utf8'), ts.ScriptTarget.ES2022, true);
   const found = source.statements.find((node) => ts.isInterfaceDeclaration(node) && node.name.text === name);
   return found && (found as ts.InterfaceDeclaration).members.map((member) => fieldOf(member, source));
 }

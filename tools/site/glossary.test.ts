@@ -3,9 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 
-const ENTRIES = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'glossary.md')))
+const ENTRIES = readFileSync(join(PROJECT_ROOT, 'docs', 'glossary.md'), 'utf8')
   .split('\n\n')
   .filter((paragraph) => paragraph.startsWith('**'));
 

@@ -9,7 +9,6 @@ import * as ts from 'typescript';
 
 import { DOCUMENTS } from '#cli/docs/navigation';
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 
 /** A block of code in a document. */
 interface CodeBlock {
@@ -21,7 +20,7 @@ interface CodeBlock {
 }
 
 function blocksOf(file: string): CodeBlock[] {
-  const text = decodeText(readFileSync(join(PROJECT_ROOT, file)));
+  const text = readFileSync(join(PROJECT_ROOT, file), 'utf8');
   return [...text.matchAll(/^```(\w+)\n(.*?)^```$/gms)].map(({ index, 1: language, 2: code }) => {
     return { file, line: text.slice(0, index).split('\n').length + 1, language: language!, code: code! };
   });

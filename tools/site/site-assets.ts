@@ -3,7 +3,6 @@ import { dirname, join } from 'node:path';
 
 import { withLicences } from '#grader/output/licence-notices';
 import { FRAME_STYLE, HEAD_SCRIPT } from '#harness/theme/frame';
-import { decodeText } from '#kit/decode-text';
 
 /** Our own assets, from `assets/`. */
 const OWN_ASSETS = ['style.css', 'text.css', 'first-page.css', 'site.js', 'sittings.js', 'reading.js'];
@@ -11,7 +10,7 @@ const OWN_ASSETS = ['style.css', 'text.css', 'first-page.css', 'site.js', 'sitti
 /** The styles and scripts that every page loads, by their paths in the site. */
 export function siteAssets(): Map<string, string> {
   const own = OWN_ASSETS.map(
-    (name) => [`assets/${name}`, decodeText(readFileSync(join(__dirname, 'assets', name)))] as const,
+    (name) => [`assets/${name}`, readFileSync(join(__dirname, 'assets', name), 'utf8')] as const,
   );
   return new Map([
     ...own,
@@ -24,5 +23,5 @@ export function siteAssets(): Map<string, string> {
 /** The search library as a plain script. */
 function miniSearch(): string {
   const file = join(dirname(require.resolve('minisearch')), '..', 'umd', 'index.js');
-  return withLicences(decodeText(readFileSync(file)).replace(/\n\/\/# sourceMappingURL=.*\s*$/, '\n'), [file]);
+  return withLicences(readFileSync(file, 'utf8').replace(/\n\/\/# sourceMappingURL=.*\s*$/, '\n'), [file]);
 }

@@ -5,7 +5,6 @@ import { dirname, join } from 'node:path';
 import * as ts from 'typescript';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 
 /** Matches `(typeof LIST)[number]` and `keyof typeof TABLE`, each with the `[]` that may follow. */
 const OF_CONSTANT = /(?:\(typeof (\w+)\)\[number\]|keyof typeof (\w+))(\[\])?/g;
@@ -43,7 +42,7 @@ function findNamed<Found extends ts.NamedDeclaration>(
   isWanted: (node: ts.Node) => node is Found,
 ): Found | undefined {
   if (!existsSync(path)) return undefined;
-  const { statements } = ts.createSourceFile(path, decodeText(readFileSync(path)), ts.ScriptTarget.ES2022, true);
+  const { statements } = ts.createSourceFile(path, readFileSync(path, 'utf8'), ts.ScriptTarget.ES2022, true);
   for (const node of statements) {
     const declared: readonly ts.Node[] = ts.isVariableStatement(node) ? node.declarationList.declarations : [node];
     const found = declared.filter(isWanted).find((each) => each.name?.getText() === name);

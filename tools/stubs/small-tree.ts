@@ -3,8 +3,6 @@ import * as fs from 'node:fs';
 import * as os from 'node:os';
 import * as path from 'node:path';
 
-import { decodeText } from '#kit/decode-text';
-
 /** A temporary folder with a few files, for one test. */
 export class SmallTree {
   readonly root = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'typekv-stubs-')));
@@ -22,7 +20,7 @@ export class SmallTree {
   /** The text of a file; `undefined` if it does not exist. */
   read(name: string): string | undefined {
     const file = path.join(this.root, name);
-    return fs.existsSync(file) ? decodeText(fs.readFileSync(file)) : undefined;
+    return fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : undefined;
   }
 
   /** Commits all files, in a new repository. */

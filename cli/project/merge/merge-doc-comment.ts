@@ -6,8 +6,6 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { decodeText } from '#kit/decode-text';
-
 /** The text before a declaration, split at its doc comment. `doc` includes the indentation. */
 export interface SplitComment {
   readonly before: string;
@@ -72,7 +70,7 @@ let released: ReadonlySet<string> | undefined;
  * each such line, and `npm run record:release` extends it.
  */
 function isReleased(line: string): boolean {
-  released ??= new Set(decodeText(readFileSync(RELEASED_COMMENTS_FILE)).split(/\s+/));
+  released ??= new Set(readFileSync(RELEASED_COMMENTS_FILE, 'utf8').split(/\s+/));
   return released.has(hashLine(line));
 }
 

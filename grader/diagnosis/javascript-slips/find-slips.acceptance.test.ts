@@ -8,7 +8,6 @@ import { basename, join } from 'node:path';
 
 import { slug } from '#grader/next/slug';
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 
 import { findSlips } from './find-slips';
 import type { Slip } from './slip';
@@ -163,7 +162,7 @@ test('a shared helper is searched, but not a test or a file with a syntax error'
 });
 
 test('the page has a subsection for each kind of slip, and no other', () => {
-  const page = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'javascript.md')));
+  const page = readFileSync(join(PROJECT_ROOT, 'docs', 'javascript.md'), 'utf8');
   const sections = [...page.matchAll(/^### (.*)$/gm)].map(([, title]) => slug(title!));
   expect(new Set(slips.map(({ anchor }) => anchor))).toEqual(new Set(sections));
 });

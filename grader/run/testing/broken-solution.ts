@@ -2,7 +2,6 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { decodeText } from '#kit/decode-text';
 import { assert } from '#kit/assert';
 import { PROJECT_ROOT } from '#grader/root';
 
@@ -20,7 +19,7 @@ export function breakReference(changes: Readonly<Record<string, ((text: string) 
   const file = (name: string): string => join(folder, 'lab1', name);
   for (const [name, change] of Object.entries(changes)) {
     if (change === null) rmSync(file(name));
-    else writeFileSync(file(name), changed(decodeText(readFileSync(file(name))), change));
+    else writeFileSync(file(name), changed(readFileSync(file(name), 'utf8'), change));
   }
   return { folder, file, discard: () => rmSync(folder, { recursive: true, force: true }) };
 }
@@ -32,7 +31,7 @@ export function withReplacements(replacements: readonly Replacement[]): BrokenSo
   const solution = breakReference({});
   for (const [file, from, to] of replacements) {
     const path = join(solution.folder, file);
-    const text = changed(decodeText(readFileSync(path)), (old) => old.replace(from, to));
+    const text = changed(readFileSync(path, 'utf8'), (old) => old.replace(from, to));
     writeFileSync(path, text);
   }
   return solution;

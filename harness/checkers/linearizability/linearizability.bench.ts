@@ -5,7 +5,6 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { decodeText } from '#kit/decode-text';
 import { TypeKVError } from '#kit/errors';
 
 import type { Operation } from './history';
@@ -89,7 +88,7 @@ function readHistories<History>(
   const files = readdirSync(folder).filter((file) => !file.startsWith('.'));
   return files.sort().map((file) => {
     try {
-      return { file, history: parse(decodeText(readFileSync(join(folder, file)))) };
+      return { file, history: parse(readFileSync(join(folder, file), 'utf8')) };
     } catch (error) {
       throw new TypeKVError('InvalidArgument', `${basename(folder)}/${file}: ${(error as Error).message}`);
     }

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { crc32c } from '#kit/codec/crc32c';
 import type { WriteOptions } from '#kit/engine';
 import { contents, NO_SYNC, put, SYNC } from '#kit/engines/conformance/engine-helpers';
-import { LevelEngine } from '#server/leveldb/level-engine';
 
+import { LevelEngine } from '../level-engine';
 import { checkFiles } from './check-files';
 import { readSynced } from './synced-file';
 

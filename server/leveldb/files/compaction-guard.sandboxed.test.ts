@@ -12,9 +12,9 @@ import { ClassicLevel } from 'classic-level';
 
 import { bytesOf } from '#kit/bytes';
 import { remove, SYNC } from '#kit/engines/conformance/engine-helpers';
-import type { Database } from '#server/leveldb/level-database';
-import { LevelEngine, type LevelEngineOptions } from '#server/leveldb/level-engine';
 
+import type { Database } from '../level-database';
+import { LevelEngine, type LevelEngineOptions } from '../level-engine';
 import { currentTables } from './compaction-guard';
 import { fileName } from './database-files';
 

@@ -11,10 +11,10 @@ import { existsSync, linkSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import type { Database } from '#server/leveldb/level-database';
-import { LevelSnapshot } from '#server/leveldb/level-snapshot';
 import { makeFolder } from '#server/system/make-folder';
 
+import type { Database } from '../level-database';
+import { LevelSnapshot } from '../level-snapshot';
 import { checkTableFile, MissingFile, readDatabaseFile, tableName } from './database-files';
 import { Damage } from './file-reader';
 import { syncDirectory } from './sync-directory';

@@ -1,8 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { decodeText } from '#kit/decode-text';
-
 import { Damage } from './file-reader';
 
 /**
@@ -23,6 +21,6 @@ export function recordDamage(directory: string, { message }: Damage): void {
 export function checkRecordedDamage(directory: string): void {
   const file = join(directory, NAME);
   if (!existsSync(file)) return;
-  const message = decodeText(readFileSync(file)).trim();
+  const message = readFileSync(file, 'utf8').trim();
   throw new Damage(`the file ${NAME} says that damage was found earlier: ${message}`);
 }

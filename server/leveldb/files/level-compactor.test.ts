@@ -9,7 +9,8 @@ import { ClassicLevel } from 'classic-level';
 
 import { bytesOf } from '#kit/bytes';
 import { NO_SYNC } from '#kit/engines/conformance/engine-helpers';
-import { LevelEngine } from '#server/leveldb/level-engine';
+
+import { LevelEngine } from '../level-engine';
 
 const MIB = 1024 * 1024;
 const VALUE = randomBytes(MIB / 4);

@@ -11,10 +11,11 @@ import { compareBytes } from '#kit/bytes';
 import { encodeColumnFamilyKey } from '#kit/codec/column-family-key';
 import { COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteBatch } from '#kit/engine';
-import { type Database, UNCACHED } from '#server/leveldb/level-database';
-import { levelError } from '#server/leveldb/level-error';
-import { type Garbage, GarbageEstimate } from '#server/leveldb/level-garbage';
-import type { LevelWriter } from '#server/leveldb/level-writer';
+
+import { type Database, UNCACHED } from '../level-database';
+import { levelError } from '../level-error';
+import { type Garbage, GarbageEstimate } from '../level-garbage';
+import type { LevelWriter } from '../level-writer';
 
 const MIB = 1024 * 1024;
 

@@ -14,7 +14,8 @@ import { ClassicLevel } from 'classic-level';
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { NO_SYNC, put, remove, SYNC } from '#kit/engines/conformance/engine-helpers';
-import { LevelEngine, type LevelEngineOptions } from '#server/leveldb/level-engine';
+
+import { LevelEngine, type LevelEngineOptions } from '../level-engine';
 
 const PLATFORM = process.platform;
 

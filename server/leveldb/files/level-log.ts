@@ -15,9 +15,8 @@
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import type { Database } from '#server/leveldb/level-database';
-import type { OpenSnapshots } from '#server/leveldb/open-snapshots';
-
+import type { Database } from '../level-database';
+import type { OpenSnapshots } from '../open-snapshots';
 import { syncDirectory } from './sync-directory';
 
 /** LevelDB's `write_buffer_size`: a memtable is full if it uses more memory than this. */

@@ -11,8 +11,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesOf } from '#kit/bytes';
 import { crc32c } from '#kit/codec/crc32c';
 import { put, SYNC } from '#kit/engines/conformance/engine-helpers';
-import { LevelEngine } from '#server/leveldb/level-engine';
 
+import { LevelEngine } from '../level-engine';
 import { checkFiles } from './check-files';
 import { MEMTABLE_BYTES } from './level-log';
 import { readSynced, readSyncedLog, SyncedFile } from './synced-file';

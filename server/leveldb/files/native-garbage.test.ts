@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { LevelEngine } from '#server/leveldb/level-engine';
+import { LevelEngine } from '../level-engine';
 
 const MIB = 1024 * 1024;
 

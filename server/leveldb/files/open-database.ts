@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 
 import { ClassicLevel, type DatabaseOptions } from 'classic-level';
 
-import type { Database } from '#server/leveldb/level-database';
+import type { Database } from '../level-database';
 
 /** The file that LevelDB locks. It is never removed: two processes could then lock two files with this name. */
 export const LOCKED_FILE = 'LOCK';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 
 import { ClassicLevel } from 'classic-level';
 
-import { LevelEngine } from '#server/leveldb/level-engine';
+import { LevelEngine } from '../level-engine';
 
 const TABLE_BYTES = 1024 * 1024;
 

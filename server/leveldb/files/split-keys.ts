@@ -9,8 +9,8 @@
  * have dropped its tombstone.
  */
 import { compareBytes, equalBytes } from '#kit/bytes';
-import { type Database, UNCACHED } from '#server/leveldb/level-database';
 
+import { type Database, UNCACHED } from '../level-database';
 import type { TableRange } from './manifest';
 
 /** The newest value of a key; `undefined` if it was deleted. */

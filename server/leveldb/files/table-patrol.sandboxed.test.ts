@@ -4,7 +4,8 @@ import { join } from 'node:path';
 
 import { bytesOf } from '#kit/bytes';
 import { put, SYNC } from '#kit/engines/conformance/engine-helpers';
-import { LevelEngine } from '#server/leveldb/level-engine';
+
+import { LevelEngine } from '../level-engine';
 
 /** Ends the current pause of `patrolTables`, so that the test controls when the next table is checked. */
 let endPause: () => void = () => undefined;

@@ -2,8 +2,6 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { decodeText } from '#kit/decode-text';
-
 export const SCRIPTS = join(__dirname, '../../scripts');
 
 const TAGS = ['types', 'id', 'message', 'sorted', 'typekv'] as const;
@@ -32,7 +30,7 @@ export function scriptNames(): string[] {
 }
 
 export function readScript(path: string): Block[] {
-  return decodeText(readFileSync(path))
+  return readFileSync(path, 'utf8')
     .trim()
     .split(/\n{2,}/)
     .map((text) => {

@@ -2,7 +2,6 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { findPackage } from '#harness/typescript/installation';
-import { decodeText } from '#kit/decode-text';
 
 interface Manifest {
   readonly dependencies?: object;
@@ -20,7 +19,7 @@ export function packageFolders(root: string): ReadonlyMap<string, string> {
   // The loop also visits the packages that it adds to the set.
   const packages = new Set([root]);
   for (const folder of packages) {
-    const manifest = JSON.parse(decodeText(readFileSync(join(folder, 'package.json')))) as Manifest;
+    const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
     for (const name of Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies })) {
       const found = findPackage(folder, name);
       if (found === undefined) continue;

@@ -2,7 +2,6 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 
 import { typekvFingerprint } from '#grader/result-cache/fingerprint';
 import { assert } from '#kit/assert';
-import { decodeText } from '#kit/decode-text';
 
 /**
  * The name of a queue. Each TypeKV version has its own queues, because versions could grade differently.
@@ -31,5 +30,5 @@ export function pack(value: unknown): Buffer {
 }
 
 export function unpackValue(bytes: Uint8Array): unknown {
-  return JSON.parse(decodeText(gunzipSync(bytes)));
+  return JSON.parse(gunzipSync(bytes).toString());
 }

@@ -7,7 +7,6 @@ import { PROJECT_ROOT } from '#grader/root';
 import { areOmissions } from '#grader/run/explain/omissions';
 import { isRecord } from '#harness/workers/pool/protocol';
 import { assert } from '#kit/assert';
-import { decodeText } from '#kit/decode-text';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { makeFolder } from '#server/system/make-folder';
 import { GRADE_RESULTS } from '#teach/stored/class-shapes';
@@ -81,7 +80,7 @@ export class RunningJob {
     const status = lstatSync(file, { throwIfNoEntry: false });
     if (status?.isFile() !== true || status.size > RESULTS_BYTES_MAX) return undefined;
     try {
-      return JSON.parse(withoutMachinePaths(decodeText(readFileSync(file)), folder, PROJECT_ROOT));
+      return JSON.parse(withoutMachinePaths(readFileSync(file, 'utf8'), folder, PROJECT_ROOT));
     } catch {
       return undefined;
     }

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { parseReleaseLists } from '#releases/release-lists';
 
 /** `npm run record:release` writes it. The owner of a list names the parts with these fingerprints: `lab4b lab4c`. */
@@ -14,7 +13,7 @@ export const FINGERPRINTS_RADIX = 36;
 export type ReleasedPrints = ReadonlyMap<string, ReadonlySet<number>>;
 
 export function readReleasedPrints(parts: readonly string[]): ReleasedPrints {
-  const releases = parseReleaseLists(decodeText(readFileSync(FINGERPRINTS_FILE)));
+  const releases = parseReleaseLists(readFileSync(FINGERPRINTS_FILE, 'utf8'));
   const isGraded = (owner: string): boolean => owner.split(' ').some((part) => parts.includes(part));
   return new Map(
     Array.from(releases, ([release, lists]) => {

@@ -7,7 +7,6 @@ import { gzipSync, zipSync } from 'fflate';
 import { Header } from 'tar';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 
 /** Texts of files by their paths. An entry that is a tree is an archive, in the format that its name ends with. */
 export interface Tree {
@@ -38,7 +37,7 @@ const [STUBS, REFERENCE] = [filesOfPart('labs', 'lab1'), filesOfPart('reference'
 export function filesOfPart(solution: string, part: string): Record<string, string> {
   const folder = join(PROJECT_ROOT, solution, part);
   const names = readdirSync(folder).filter((name) => name.endsWith('.ts') && !name.endsWith('.test.ts'));
-  return Object.fromEntries(names.map((name) => [name, decodeText(readFileSync(join(folder, name)))]));
+  return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
 }
 
 /** The files of `labs/lab1/` in the student's project. Each contains `mark`, so no other hand-in has them. */

@@ -12,7 +12,6 @@ import { basename, join, relative, resolve } from 'node:path';
 import type * as Main from '#cli/main';
 import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
-import { decodeText } from '#kit/decode-text';
 import type { GradeJob } from '#teach/class/jobs/job';
 
 const [stop, ...homes] = process.argv.slice(2);
@@ -67,7 +66,7 @@ async function runAll(): Promise<void> {
   const { runCommand } = load('#cli/main') as typeof Main;
   for (const home of homes) {
     process.chdir(home);
-    const code = await runCommand(decodeText(fs.readFileSync(join(home, 'command'))).split(' '));
+    const code = await runCommand(fs.readFileSync(join(home, 'command'), 'utf8').split(' '));
     if (code !== 0) process.exitCode = code;
   }
   console.log(`writes: ${writes}`);

@@ -18,7 +18,7 @@ export const [API, STORAGE] = ['raw-api.ts', 'standalone-storage.ts'];
 
 /** The text of a written file. Two versions differ in their code, and not only in a comment. */
 export const work = (version: string): string => `import '#kit/errors'; // ${version}\nvoid '${version}';\n`;
-export const stub = (name: string): string => decodeText(readFileSync(join(PROJECT_ROOT, 'labs', 'lab1', name)));
+export const stub = (name: string): string => readFileSync(join(PROJECT_ROOT, 'labs', 'lab1', name), 'utf8');
 
 /** The two files of lab1 in a folder: stubs, or a version of the student's work. */
 export function lab1(folder: string, version: string): Files {

@@ -3,7 +3,6 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { makeFolder } from '#server/system/make-folder';
 
 /** A text that only the hidden files of the sample course have, in their names and in their code. */
@@ -32,7 +31,7 @@ export const test = gradedTest('${part}', '${name}', {
  * hidden test `lab1/overwrite` has 7 points and a helper file, and uses the imports from before `typekv/lab`.
  */
 export function sampleCourse(): Readonly<Record<string, string>> {
-  const page = decodeText(readFileSync(join(PROJECT_ROOT, 'docs', 'course-file.md')));
+  const page = readFileSync(join(PROJECT_ROOT, 'docs', 'course-file.md'), 'utf8');
   const section = page.slice(page.indexOf('## Your own tests'));
   const block = (language: string): string => new RegExp(`\`\`\`${language}\n([^]*?)\`\`\``).exec(section)![1]!;
   return {

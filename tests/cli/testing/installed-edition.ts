@@ -8,7 +8,6 @@ import { basename, dirname, join } from 'node:path';
 
 import { DESIGNS_FOLDER, designsOf } from '#grader/mutants/designs';
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { PART_FOLDERS } from '#kit/parts';
 import { sampleCourse, writeCourse } from '#teach/own-tests/testing/sample-course';
 
@@ -67,7 +66,7 @@ export async function removeEdition(): Promise<void> {
   const installations = join((await student.output('npm config get cache')).trim(), '_npx');
   for (const name of existsSync(installations) ? readdirSync(installations) : []) {
     const file = join(installations, name, 'package.json');
-    if (existsSync(file) && decodeText(readFileSync(file)).includes(basename(student.path)))
+    if (existsSync(file) && readFileSync(file, 'utf8').includes(basename(student.path)))
       rmSync(dirname(file), { recursive: true });
   }
   rmSync(student.path, { recursive: true });

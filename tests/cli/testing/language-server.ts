@@ -5,7 +5,6 @@ import { join, relative } from 'node:path';
 
 import type ts from 'typescript';
 
-import { decodeText } from '#kit/decode-text';
 import { withSlashes } from '#server/system/paths';
 
 /** TypeScript's language server, with the settings of VS Code, in a student's project. */
@@ -30,7 +29,7 @@ export class LanguageServer {
 
   /** The modules from which the editor offers to import a name into a file. */
   async suggestedImports(path: string): Promise<string[]> {
-    const settings = JSON.parse(decodeText(readFileSync(join(this.project, '.vscode', 'settings.json')))) as object;
+    const settings = JSON.parse(readFileSync(join(this.project, '.vscode', 'settings.json'), 'utf8')) as object;
     const own = Object.entries(settings).map(([name, value]) => [name.replace('typescript.preferences.', ''), value]);
     const defaults = {
       includeCompletionsForModuleExports: true,
@@ -48,7 +47,7 @@ export class LanguageServer {
    * @param word the click is on its first occurrence in the file
    */
   async targets(click: 'definition' | 'implementation' | 'references', path: string, word: string): Promise<string[]> {
-    const text = decodeText(readFileSync(join(this.project, path)));
+    const text = readFileSync(join(this.project, path), 'utf8');
     const lines = text.slice(0, text.indexOf(word)).split('\n');
     const position = { file: await this.open(path, text), line: lines.length, offset: lines.at(-1)!.length + 1 };
     type Spans = readonly ts.server.protocol.FileSpan[];

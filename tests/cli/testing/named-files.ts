@@ -1,14 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { decodeText } from '#kit/decode-text';
-
 /** The scripts that npm runs by itself when it packs or installs a package. */
 const LIFECYCLE = /^(?:pre|post)?(?:install|pack|prepare)$/;
 
 /** The files that the `package.json` of an unpacked package names for its users, but that the package lacks. */
 export function missingNamedFiles(folder: string): readonly string[] {
-  const manifest = JSON.parse(decodeText(readFileSync(join(folder, 'package.json')))) as Record<string, object>;
+  const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Record<string, object>;
   const scripts = Object.entries(manifest['scripts'] ?? {}).filter(([name]) => LIFECYCLE.test(name));
   const named = [
     ...scripts.flatMap(([, command]) => String(command).match(/\S+\.[jt]s\b/g) ?? []),

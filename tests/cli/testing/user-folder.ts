@@ -4,7 +4,6 @@ import { delimiter, dirname, join } from 'node:path';
 
 import { DOCUMENTS } from '#cli/docs/navigation';
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 
 import { type Ended, ended, withoutNpm } from './run-typekv';
 
@@ -40,7 +39,7 @@ export class UserFolder {
   }
 
   read(name: string): string {
-    return decodeText(readFileSync(join(this.path, name)));
+    return readFileSync(join(this.path, name), 'utf8');
   }
 
   write(name: string, text: string): void {
@@ -62,7 +61,7 @@ export interface PageScript {
 /** The scripts of the manual. Those of a lesson depend on each other, so only `tests/pages` runs them. */
 export function pageScripts(): readonly PageScript[] {
   return DOCUMENTS.filter((name) => !/^docs\/lab\d/.test(name)).flatMap((name) => {
-    const page = decodeText(readFileSync(join(PROJECT_ROOT, name)));
+    const page = readFileSync(join(PROJECT_ROOT, name), 'utf8');
     return [...page.matchAll(/^\$ npx ts-node (\S+)\n(.*?)^```$/gms)].map(({ index, 1: file, 2: output }) => {
       const [, code] = [...page.slice(0, index).matchAll(/^```ts\n(.*?)^```$/gms)].at(-1)!;
       return { file: file!, code: code!, output: output! };

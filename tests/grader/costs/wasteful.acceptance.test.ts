@@ -16,7 +16,6 @@ import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { GradeResults } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
-import { decodeText } from '#kit/decode-text';
 import { writeFiles } from '#server/system/files';
 
 import { type Measured, measureOnly } from './advice-of';
@@ -241,10 +240,10 @@ describe('a grade of a wasteful solution', () => {
     const run = spawnSync(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words, ...files, ...options], {
       cwd: home,
     });
-    return { status: run.status, printed: decodeText(run.stdout), results: readJson('results.json') as GradeResults };
+    return { status: run.status, printed: run.stdout.toString(), results: readJson('results.json') as GradeResults };
   }
 
-  const readJson = (name: string): unknown => JSON.parse(decodeText(readFileSync(join(home, name))));
+  const readJson = (name: string): unknown => JSON.parse(readFileSync(join(home, name), 'utf8'));
   const TITLE = 'lab4b passes, but kvCommit makes requests wait for each other.';
 
   test('keeps all points, and has the advice on the screen and in the files', () => {

@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { storeProgram } from '#operations/store-program';
-import { decodeText } from '#kit/decode-text';
 import { freePorts } from '#server/supervisor/free-ports';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
 
@@ -98,7 +97,7 @@ async function costOf(pid: number, signal: AbortSignal): Promise<IdleCost> {
 function usageOf(pid: number): { nanoseconds: number; timeslices: number } {
   const usage = { nanoseconds: 0, timeslices: 0 };
   for (const thread of readdirSync(`/proc/${pid}/task`)) {
-    const [running, , timeslices] = decodeText(readFileSync(`/proc/${pid}/task/${thread}/schedstat`)).split(' ');
+    const [running, , timeslices] = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ');
     usage.nanoseconds += Number(running);
     usage.timeslices += Number(timeslices);
   }

@@ -5,7 +5,6 @@ import { join, posix } from 'node:path';
 import * as ts from 'typescript';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 
 /** An export, or a member of one. */
 export interface Declaration {
@@ -43,7 +42,7 @@ export function readModule(name: string): KitModule {
 
 function parse(name: string): ts.SourceFile {
   const path = join(PROJECT_ROOT, 'kit', `${name}.ts`);
-  return ts.createSourceFile(path, decodeText(readFileSync(path)), ts.ScriptTarget.ES2022, true);
+  return ts.createSourceFile(path, readFileSync(path, 'utf8'), ts.ScriptTarget.ES2022, true);
 }
 
 /** The messages and enums that a module of `kit/wire/` exports from the generated code. */

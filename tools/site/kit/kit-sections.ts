@@ -3,7 +3,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { TYPEKV_FOLDERS } from '#kit/parts';
 import { treeFiles } from '#server/system/list-files';
 
@@ -22,7 +21,7 @@ export interface KitImport {
 export function kitImports(): KitImport[] {
   const files = treeFiles(PROJECT_ROOT, 'reference').filter((file) => /(?<!\.test|\.bench)\.ts$/.test(file));
   return files.flatMap((file) =>
-    [...decodeText(readFileSync(join(PROJECT_ROOT, file))).matchAll(/\{([^{}]*)\} from '#kit\/(.*)'/g)].map(
+    [...readFileSync(join(PROJECT_ROOT, file), 'utf8').matchAll(/\{([^{}]*)\} from '#kit\/(.*)'/g)].map(
       ([, names, module]) => ({ folder: file.split('/')[1]!, module: module!, names: names!.match(/\w+/g) ?? [] }),
     ),
   );

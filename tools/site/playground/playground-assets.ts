@@ -10,7 +10,6 @@ import { BUNDLE_OPTIONS } from '#harness/report/html/page';
 import { STYLE } from '#harness/report/html/style';
 import { STORY_STYLE } from '#harness/report/story/html/style';
 import { type BundleOptions, cachedBundles } from '#harness/typescript/cached-bundles';
-import { decodeText } from '#kit/decode-text';
 import { FREE_PLAY_PAGE } from '#tools/site/figures';
 
 import { FREE_PLAY, REPORT_FRAME } from './playground-page';
@@ -34,7 +33,7 @@ export async function playgroundAssets(): Promise<ReadonlyMap<string, string>> {
     bundleAll(['browser/playground/program/program.ts', ...DEBUGGER_ENTRY_POINTS]),
   ]);
   return new Map([
-    [`${FOLDER}/style.css`, decodeText(readFileSync(join(__dirname, 'style.css'))) + STORY_STYLE],
+    [`${FOLDER}/style.css`, readFileSync(join(__dirname, 'style.css'), 'utf8') + STORY_STYLE],
     [`${FOLDER}/page.js`, page!],
     [FREE_PLAY_PAGE, FREE_PLAY],
     [`${FOLDER}/free-play.js`, freePlay!],

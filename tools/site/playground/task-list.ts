@@ -9,7 +9,6 @@ import type { Heading } from '#cli/docs/page-template';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { taskOf } from '#grader/next/task-order';
 import { PROJECT_ROOT } from '#grader/root';
-import { decodeText } from '#kit/decode-text';
 import { TYPEKV_PARTS, type Part } from '#kit/parts';
 import type { Document } from '#teach/markdown/document';
 import type { Token } from '#teach/markdown/markdown-types';
@@ -78,7 +77,7 @@ function mainSections({ file, headings }: Document): Tasks['sections'][string] {
 
 function tasksOf(part: Part, pages: Pages, allStubs: readonly Stub[]): readonly Task[] {
   const document = documentOf(pages, part.page);
-  const page = decodeText(readFileSync(join(PROJECT_ROOT, document.file)));
+  const page = readFileSync(join(PROJECT_ROOT, document.file), 'utf8');
   const stubs = allStubs.filter(({ path }) => path.startsWith(`${part.folder}/`));
   const testsOf = ({ name }: Part): readonly (Pick<GradedTest, 'id' | 'title' | 'kind'> & { task: number })[] =>
     pages

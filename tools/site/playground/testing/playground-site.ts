@@ -9,7 +9,6 @@ import { withPlaygroundData } from '#cli/docs/playground-data';
 import { writeSite } from '#cli/docs/write-site';
 import { PROJECT_ROOT } from '#grader/root';
 import { CHROMIUM } from '#harness/report/testing/chromium';
-import { decodeText } from '#kit/decode-text';
 import { PART_FOLDERS } from '#kit/parts';
 import { playgroundAssets } from '#tools/site/playground/playground-assets';
 import { playgroundPage } from '#tools/site/playground/playground-page';
@@ -23,7 +22,7 @@ import { watchConsole } from './page-checks';
 export const SOLUTION: Readonly<Record<string, string>> = Object.fromEntries(
   ['standalone-storage.ts', 'raw-api.ts'].map((name) => [
     name,
-    decodeText(readFileSync(join(PROJECT_ROOT, 'reference', 'lab1', name))),
+    readFileSync(join(PROJECT_ROOT, 'reference', 'lab1', name), 'utf8'),
   ]),
 );
 
