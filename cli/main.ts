@@ -4,7 +4,6 @@ import { guardOutput } from '#server/store-process/process-output';
 import { describeFileError, isFileError } from '#grader/file-error';
 import { UsageError } from '#grader/usage-error';
 import { describeInstallationError } from '#harness/typescript/installation';
-import { currentWords } from '#releases/renamed';
 
 import { COMMANDS, loadCommand, whyNotInProject } from './commands';
 import { endCommand } from './end-command';
@@ -28,7 +27,7 @@ export function main(words: string[], load = loadCommand): void {
 
 /** Runs a command line, prints its error if it has one, and returns its exit code. */
 export function runCommand(words: string[], load = loadCommand): Promise<ExitCode> {
-  return run(currentWords(words), load).catch(report);
+  return run(words, load).catch(report);
 }
 
 async function run(words: readonly string[], load: typeof loadCommand): Promise<ExitCode> {

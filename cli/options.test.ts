@@ -21,7 +21,7 @@ function parse(line: string): { readonly flags: object; readonly warnings: reado
   return { flags: command.parse(line.split(' '), { from: 'user' }).opts(), warnings };
 }
 
-test('one --test is a text, as in the first release, and several are a list', () => {
+test('one --test is a text, and several are a list', () => {
   expect(parse('lab1 --test put').flags).toEqual({ test: 'put' });
   expect(parse('--test put --test scan --test get lab1')).toEqual({
     flags: { test: ['put', 'scan', 'get'] },

@@ -11,7 +11,7 @@ import { PROJECT_ROOT } from '#grader/root';
  * Files whose formatting is not checked: generated files, released files and solutions. The stubs have their own
  * line width.
  */
-const NOT_OURS_TO_FORMAT = /^(?:labs|releases\/\w+|tests\/(?:grader\/cheats|releases\/fixtures))\/|\/gen\//;
+const NOT_OURS_TO_FORMAT = /^(?:labs|tests\/(?:grader\/cheats|releases\/fixtures))\/|\/gen\//;
 
 const read = (file: string): string => readFileSync(join(PROJECT_ROOT, file), 'utf8');
 

@@ -31,7 +31,7 @@ test('the page gets the solution, the file of the test and its imports, and no h
     '/precompiled/typekv/labs/relay/relay.ts',
     '/typekv/labs/relay/relay.ts',
   ]);
-  expect(JSON.stringify(run)).not.toMatch(/hidden(?:-helper)?\.ts|top-secret|unused|internal/);
+  expect(JSON.stringify(run)).not.toMatch(/hidden(?:-helper)?\.ts|top-secret|unused|needs-node/);
 });
 
 test('the author can debug a hidden test', () => {
@@ -43,8 +43,8 @@ test('an added test of one of our parts also gets the given code', () => {
   expect([run.actor, '/typekv/cluster/store/store.ts' in run.files]).toEqual(['store', true]);
 });
 
-test('a test that imports an internal module is refused with the name of that module', () => {
-  expect(() => runOf('internal')).toThrow("relay/internal, because this test imports '#harness/verdict/verdict'");
+test('a test that imports a module that a browser lacks is refused with the name of that module', () => {
+  expect(() => runOf('needs-node')).toThrow("relay/needs-node, because this test imports 'node:path'");
 });
 
 test('an own lab has no free run', () => {

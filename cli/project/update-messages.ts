@@ -30,7 +30,7 @@ export function summary(files: readonly UnmergedFile[]): string {
   );
 }
 
-/** The steps after a change of the edition. Versions up to 0.8.0 do not notice such a change themselves. */
+/** The steps after a change of the edition. */
 export function stepsAfterUpdate(manager: string, isInstalled: boolean): string {
   return [
     ...(isInstalled ? [] : [`Run ${manager} install to install this TypeKV.`]),

@@ -9,7 +9,6 @@ import { UsageError } from '#grader/usage-error';
 import { type PrintedFrame, stackFramesIn, standardStack } from '#harness/trace/stack-frame';
 import { standardName } from '#harness/workers/loader/import-rules';
 import { originalLine } from '#harness/workers/loader/javascript';
-import { CHANGED_MODULES } from '#releases/test-imports';
 
 import { type CoursePart, courseParts } from './course-part';
 import { compileTestFile, moduleFunction, namedImports, requireModule, resolveModule } from './extra-test-host';
@@ -26,15 +25,15 @@ interface TestSources {
 
 const LAB_API = 'typekv/lab';
 
-/** The other modules that a test may import: they exist in every edition, and in the sandbox of a class. */
-const AVAILABLE = /^(?!.*\.\.)(?:node:|#(?:kit|cluster|server|sql|harness|grader\/(?:catalogue|scenarios|suites))\/)/;
+/** The other modules that a test may import, by their standard names. The rest of TypeKV is private. */
+const AVAILABLE = /^(?!.*\.\.)(?:node:|#kit\/)/;
 
 const NOT_AVAILABLE =
-  'it is not available wherever tests run. Import only typekv/lab, typekv/kit/…, modules of Node, and your files.';
+  'it is not available to a test. Import only typekv/lab, typekv/kit/…, parts such as #labs/lab1/…, ' +
+  'modules of Node, and your own files.';
 const NOT_IN_STUB =
   "its stub has no such export. Write 'export function' or 'export class', or give a constant the doc comment " +
   '/** @given */.';
-const UPGRADING = 'If an earlier version had it, see docs/upgrading.md.';
 
 /** The paths that a relative import can mean, in the order in which they are tried. */
 export function pathsOfImport(importer: string, name: string): readonly string[] {
@@ -73,15 +72,13 @@ export class ExtraTestLoader {
   }
 
   /**
-   * The tests that a file declares with `typekv/lab`, and then those that it exports, alone or in lists. The list
-   * `tests` comes first among them, and so decides their order.
+   * The tests that a file declares with `typekv/lab`.
    *
    * @throws UsageError if the file does not load
    */
   testsIn(path: string): readonly GradedTest[] {
-    const { tests, ...others } = this.load(path);
-    const declared = this.modules.get(path)!.declared.map(({ test }) => test);
-    return [...new Set([declared, tests, ...Object.values(others)].flat().filter(isTest))];
+    this.load(path);
+    return this.modules.get(path)!.declared.map(({ test }) => test);
   }
 
   /** The texts of the files that have been loaded, by path, and the modules of TypeKV and Node that they import. */
@@ -160,7 +157,7 @@ export class ExtraTestLoader {
       if (missing !== undefined)
         throw new UsageError(
           `${this.placeOfImport(path, module)} cannot import ${missing} from '${module}': ` +
-            (isStub ? NOT_IN_STUB : `there is no such export. ${UPGRADING}`),
+            (isStub ? NOT_IN_STUB : 'there is no such export.'),
         );
     }
   }
@@ -212,13 +209,10 @@ export class ExtraTestLoader {
     if (written.startsWith('#labs/')) return standInFor(written.replace(/\.[jt]s$/, ''));
     const name = written === LAB_API ? '#grader/lab/index' : standardName(written);
     if (written !== LAB_API && !AVAILABLE.test(name)) refuse(NOT_AVAILABLE);
-    const load = (current: string): Exports => {
-      const file = resolveModule(current) ?? refuse(`there is no such module. ${UPGRADING}`);
-      if (current.startsWith('#') && !this.isPacked(file)) refuse(NOT_AVAILABLE);
-      this.importedModules.add(current);
-      return guardedModule(current, requireModule(current) as Exports);
-    };
-    return CHANGED_MODULES.get(name)?.(load, name) ?? load(name);
+    const file = resolveModule(name) ?? refuse('there is no such module.');
+    if (name.startsWith('#') && !this.isPacked(file)) refuse(NOT_AVAILABLE);
+    this.importedModules.add(name);
+    return guardedModule(name, requireModule(name) as Exports);
   }
 }
 
@@ -231,8 +225,4 @@ export function solutionPrefix({ folder }: OwnLab): string {
 function reasonOf(error: unknown): string {
   const text = (error as Partial<Error> | null)?.message ?? String(error);
   return stripVTControlCharacters(text).split('\n\n\nCaused by')[0]!.trimEnd();
-}
-
-function isTest(value: unknown): value is GradedTest {
-  return typeof value === 'object' && value !== null && 'kind' in value && 'id' in value && 'part' in value;
 }

@@ -9,7 +9,7 @@ export interface PageTest {
   readonly files: ExtraTestFiles;
   /** The texts of these files and stubs, by path. */
   readonly sources: Readonly<Record<string, string>>;
-  /** A module that these files import and a page lacks, such as an internal one of TypeKV. */
+  /** A module that these files import and a page lacks, such as `node:fs`. */
   readonly missingModule: string | undefined;
 }
 

@@ -24,7 +24,7 @@ export interface Cases {
   readonly cases: (context: ScenarioContext) => readonly TestCase[] | Promise<readonly TestCase[]>;
   /**
    * Whether each run of a case is a `context.part`, so that a shrunk run has only the failing one. Replay files store
-   * the number of a part, so this never changes for a released case. Default: true.
+   * the number of a part, so a change of this option breaks the stored ones. Default: true.
    */
   readonly casesAreParts?: boolean;
 }

@@ -1,6 +1,6 @@
 import { EDITION } from '#grader/catalogue/course';
 import type { TestRun } from '#grader/run/test-run';
-import { withCurrentSteps } from '#releases/renamed';
+import { currentVariation } from '#grader/run/plan/stored-variation';
 
 import { reportSource } from './report-source';
 
@@ -14,5 +14,5 @@ test('the replay file of a run with all its steps is not mistaken for a released
     solution: { name: 'labs', folder: '/' },
     assumed: new Set(),
   })!;
-  expect(withCurrentSteps(replay.test, { ...replay.variation })).toEqual({ operations: {}, steps: {} });
+  expect(currentVariation(replay.test, { ...replay.variation })).toEqual({ operations: {}, steps: {}, settings: {} });
 });

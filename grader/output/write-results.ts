@@ -1,6 +1,5 @@
 import { optional } from '#grader/run/explain/omissions';
 import { NO_REPLAY } from '#harness/report/report-data';
-import { withReleasedFields } from '#releases/renamed';
 import { whatToRead } from '#harness/report/what-to-read';
 import { accessSync, constants, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -57,7 +56,7 @@ export function writeResults(
   { json, junit: junitFile, gradescope: gradescopeFile }: ResultFiles,
 ): string[] {
   return [
-    ...writeFile('json', json, () => asJson(withReleasedFields(results))),
+    ...writeFile('json', json, () => asJson(results)),
     ...writeFile('junit', junitFile, () => junit(results)),
     ...writeGradescope(gradescopeFile, results),
   ];

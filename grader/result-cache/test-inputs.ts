@@ -8,7 +8,6 @@ import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import type { PartFolders } from '#grader/worker/task';
 import { readCacheFile } from '#harness/typescript/cache-file';
 import type { Part } from '#kit/parts';
-import { isOfFirstRelease } from '#releases/first-release';
 
 import { type FilesState, type TypekvState, partState, typekvState } from './files-state';
 import { typekvFingerprint } from './fingerprint';
@@ -68,7 +67,6 @@ export class InputFiles {
       execArgv,
       env['NODE_OPTIONS'],
       env['DEBUG'],
-      isOfFirstRelease(Object.values(folders)),
     ];
   }
 

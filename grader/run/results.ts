@@ -123,7 +123,7 @@ export interface Coverage {
 export interface TestFailure {
   /** The smallest failing seed; `null` for a test on real sockets. */
   readonly seed: number | null;
-  // Everywhere else this is called a property. The field keeps its released name, because instructors' scripts read it.
+  // Everywhere else this is called a property. The field keeps its name, because instructors' scripts read it.
   /** The violated property. */
   readonly rule: string;
   /** How it was violated. The text may have several lines. */
@@ -145,7 +145,7 @@ export interface TestFailure {
   readonly replay: string;
   /** The page and heading that explain the failure. */
   readonly docs: string;
-  /** The literature about the property. The file has the same text in a field `reading`. */
+  /** The literature about the property. */
   readonly references: string;
   /** The path of the HTML report, beside which are its text and its replay file; `null` if there is none. */
   readonly report: string | null;

@@ -13,7 +13,6 @@ import { findHelpers, sourceText, withHelpers } from '#harness/workers/loader/he
 import { showPath } from '#harness/workers/loader/show-path';
 import { workerEnvironment } from '#harness/workers/pool/worker-environment';
 import type { Part } from '#kit/parts';
-import { FIRST_RELEASE_TYPES, isOfFirstRelease } from '#releases/first-release';
 import { discardFiles } from '#server/system/files';
 
 import { compilerCommand, discardUntrustedBuildInfo, trustBuildInfo } from './compiler';
@@ -108,10 +107,8 @@ function writeProject(folders: PartFolders, graded: readonly string[], name: str
  * @param options further compiler options
  */
 export function projectConfig(folders: PartFolders, graded: readonly string[], options: object = {}): object {
-  // Include the import alias that the first release used for parts.
-  const names = (part: string): string[] => [`#labs/${part}/*`, `#${part}/*`];
   const paths = Object.fromEntries(
-    Object.entries(folders).flatMap(([part, folder]) => names(part).map((pattern) => [pattern, [`${folder}/*`]])),
+    Object.entries(folders).map(([part, folder]) => [`#labs/${part}/*`, [`${folder}/*`]]),
   );
   for (const [path, file] of findHelpers(Object.values(folders), Object.keys(folders)))
     for (const ending of ['', '.js', '.ts']) paths[`#labs/${path.replace(/(?:\.d)?\.ts$/, ending)}`] = [file];
@@ -127,7 +124,6 @@ export function solutionProject(
   paths: Readonly<Record<string, readonly string[]>>,
   options: object,
 ): object {
-  const released = isOfFirstRelease(graded) ? [join(PROJECT_ROOT, FIRST_RELEASE_TYPES)] : [];
   const kit = [`${PROJECT_ROOT}/kit/*`];
   return {
     extends: [join(PROJECT_ROOT, 'tsconfig.json'), join(PROJECT_ROOT, 'harness', 'language', 'tsconfig.json')],
@@ -141,7 +137,7 @@ export function solutionProject(
       rootDir: null,
       ...options,
     },
-    include: [...graded.flatMap((folder) => [`${folder}/**/*.ts`, `${dirname(folder)}/*.d.ts`]), ...released],
+    include: graded.flatMap((folder) => [`${folder}/**/*.ts`, `${dirname(folder)}/*.d.ts`]),
     // Skip the student's own tests, and their helpers.
     exclude: graded.flatMap((folder) => ['*.test.ts', '*.spec.ts', 'testing'].map((name) => `${folder}/**/${name}`)),
   };

@@ -5,18 +5,18 @@ import type { CauseKind } from '#harness/verdict/cause';
 import { type Failure, MISTAKE_IN_TEST } from '#harness/verdict/verdict';
 import { isBelow } from '#server/system/paths';
 
-/** The errors that JavaScript throws by itself. A test may throw any other error on purpose, as `node:assert` does. */
+/** The errors that JavaScript throws by itself. */
 const PROGRAMMING_ERRORS: readonly CauseKind[] = ['programming error', 'missing function', 'missing export'];
 
 /**
  * Replaces a failure with "no verdict" if the test's own code, or a helper that it has called, has caused a programming
- * error. A test that is written with `typekv/lab` fails a run with `check`, so any other error of it counts, too,
- * except a failed assertion. `undefined` for any other failure, and for a test of TypeKV itself.
+ * error. A test fails a run with `check`, so any other error of it counts, too, except a failed
+ * assertion. `undefined` for any other failure, and for a test of TypeKV itself.
  *
  * @param solution the folders and helper files of the solution
  */
 export function mistakeInTest(
-  { origin, usesLabApi = false }: Pick<SimulatedTest, 'origin' | 'usesLabApi'>,
+  { origin }: Pick<SimulatedTest, 'origin'>,
   { verdict, property, message, cause, error, stack = [] }: Failure,
   solution: readonly string[],
 ): Failure | undefined {
@@ -27,7 +27,7 @@ export function mistakeInTest(
   }
   const isOfFrozenData = property === 'unmodified input';
   const isProgrammingError = verdict === 'crash' && cause !== undefined && PROGRAMMING_ERRORS.includes(cause.kind);
-  const isThrown = usesLabApi && verdict === 'crash' && ['exception', 'unhandled rejection'].includes(property);
+  const isThrown = verdict === 'crash' && ['exception', 'unhandled rejection'].includes(property);
   if (!isOfFrozenData && !isProgrammingError && !isThrown) return undefined;
   const what = isOfFrozenData ? 'it has changed frozen data' : (cause?.error ?? error ?? message);
   for (const frame of stack) {

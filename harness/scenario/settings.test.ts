@@ -53,8 +53,10 @@ test('shrinking resets the setting of an earlier part, and keeps the part that f
   const scenario: Scenario = {
     ...failsWithShortTimeout,
     async run(context) {
-      await context.partWith(TIMEOUT, () => undefined);
-      await context.partWith(LIMIT, () => Promise.reject(violation('liveness', 'the second part')));
+      await context.part(() => void context.setting(TIMEOUT));
+      await context.part(() => {
+        if (context.setting(LIMIT) !== LIMIT.default) throw violation('liveness', 'the second part');
+      });
     },
   };
   const run = await runScenario(scenario, { seed: 2, code, keepEvents: false });

@@ -30,7 +30,7 @@ export interface SourceLine {
 export interface ModuleScope {
   /** The exports of a module by its name, `#cluster/raw-node` or `#labs/lab1/raw-api`. */
   load<Name extends ModuleName>(name: Name): Modules[Name];
-  /** For a module that `Modules` does not list, as in an instructor's own test. Nothing checks the type. */
+  /** For a module that `Modules` does not list, such as one of an instructor's own lab. Nothing checks the type. */
   load<Exports>(name: string): NoInfer<Exports>;
   /**
    * Runs a synchronous call that uses only these modules. Nobody has to use it, but then a module can print for this

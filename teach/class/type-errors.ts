@@ -8,7 +8,7 @@ import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { compilerCommand } from '#grader/run/compiler';
 import type { Selection } from '#grader/run/plan/plan';
 import { errorsIn, solutionProject } from '#grader/run/type-check';
-import { PARTS, type Part } from '#kit/parts';
+import type { Part } from '#kit/parts';
 import { diskRemedy } from '#server/leveldb/level-error';
 import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { makeFolder } from '#server/system/make-folder';
@@ -63,15 +63,12 @@ const ALWAYS_INCLUDED = /\/(?:lib\/lib\.|harness\/language\/)[^/]*d\.ts$/;
 
 /**
  * Whether a submission must be type-checked alone, because it could change the type errors of others. That is the case
- * if it has global declarations, which apply to all files that are checked together. It is also the case for a solution
- * written for TypeKV's first release (recognized by its export `takeOver`), because the declarations of that release's
- * names are global, too.
+ * if it has global declarations, which apply to all files that are checked together.
  */
 function changesOthers(files: Files): boolean {
-  return [...files].some(([name, bytes]) => {
-    const text = decodeSource(bytes) ?? '';
-    return DECLARATION_FILE.test(name) || GLOBAL_DECLARATION.test(text) || /^export .*\btakeOver\b/m.test(text);
-  });
+  return [...files].some(
+    ([name, bytes]) => DECLARATION_FILE.test(name) || GLOBAL_DECLARATION.test(decodeSource(bytes) ?? ''),
+  );
 }
 
 /**
@@ -147,11 +144,7 @@ function writeSubmission(folder: string, files: Files, { course, assumed }: Type
     assumed.has(part.name) ? [[part.folder, part.reference] as const] : [],
   );
   for (const [part, reference] of new Map(references)) copyFiles(reference, join(folder, part));
-  const released = PARTS.map((part) => [`#${part.folder}/*`, `./${part.folder}/*.ts`]);
-  writeFileSync(
-    join(folder, 'package.json'),
-    JSON.stringify({ imports: { '#labs/*': './*.ts', ...Object.fromEntries(released) } }),
-  );
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ imports: { '#labs/*': './*.ts' } }));
   return folder;
 }
 

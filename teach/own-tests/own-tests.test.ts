@@ -9,7 +9,6 @@ import { InputFiles } from '#grader/result-cache/test-inputs';
 import { PROJECT_ROOT } from '#grader/root';
 import { replayCommand } from '#grader/run/explain/replay-command';
 import { select } from '#grader/run/plan/plan';
-import { CHANGED_MODULES } from '#releases/test-imports';
 
 import { courseToGrade, courseToTry, publicCourse } from './own-tests';
 import { readTestFiles } from './test-files';
@@ -86,48 +85,43 @@ test.each([
   ["import '../c';", 'outside of the folder of the course file'],
   ["import '#kit/nothing';", "a.ts:1 cannot import '#kit/nothing': there is no such module."],
   [
-    "import { lineOfSolution as line } from '#harness/simulation/caller'; export const later = () => line();",
-    "a.ts:1 cannot import lineOfSolution from '#harness/simulation/caller': there is no such export.",
+    "import { nothing as alias } from '#kit/bytes'; export const later = () => alias();",
+    "a.ts:1 cannot import nothing from '#kit/bytes': there is no such export.",
   ],
   ["import { rawGet } from '#labs/lab1/raw-api'; rawGet();", 'rawGet belongs to the solution, so call it inside'],
-  ["import 'fast-check';", 'it is not available wherever tests run'],
-  ["import '#kit/../teach/queued-rounds';", 'it is not available wherever tests run'],
+  ["import 'fast-check';", 'it is not available to a test'],
+  ["import '#kit/../teach/queued-rounds';", 'it is not available to a test'],
   ['export const tests = [];', 'a.ts has no tests.'],
-  [testSource('a', '', 'lab2'), "a.ts: the test lab2/a names the unknown part 'lab2'. Available parts: lab1, lab2aa"],
-  [testSource('a', '', 'lab4a'), 'would never count: the assignment that lists this file grades only lab1.'],
+  [testSource('a', "part: 'lab2'"), /a\.ts:2 does not load: .*part must be one of lab1, lab2aa/],
+  [testSource('a', "part: 'lab4a'"), 'would never count: the assignment that lists this file grades only lab1.'],
   [testSource('delete'), 'the test lab1/delete has the id of a test of TypeKV.'],
-  [testSource('b'), 'b.ts: the test lab1/b has the id of a test in a.ts.'],
+  [testSource('b'), 'b.ts:2: the test lab1/b has the id of a test in a.ts:2.'],
   [testSource('../a'), 'needs a name of at most 80'],
-  [testSource('a', 'docsAnchor: undefined'), 'has no docsAnchor. Name the heading of docs/lab1.md'],
-  [testSource('a', "docsAnchor: 'nowhere'"), "has the unknown docsAnchor 'nowhere'."],
-  [testSource('a', 'points: 0.5'), 'needs points'],
-  [testSource('a', 'seeds: 0'), 'has invalid seeds'],
-  [testSource('a', "faults: ['fire']"), 'has invalid faults'],
+  [testSource('a', "section: 'Nowhere'"), "names the section 'nowhere', but docs/lab1.md has no such heading."],
+  [testSource('a', 'points: 0.5'), 'points must be'],
+  [testSource('a', 'seeds: 0'), 'seeds must be'],
+  [testSource('a', "faults: ['fire']"), 'a fault must be one of'],
 ])('a mistake in a file is refused by name (%#)', (source, message) => {
   expect(() => courseToGrade({ course: courseWith({ 'a.ts': source }) })).toThrow(message);
 });
 
-test('a test may import a moved module by its earlier name', () => {
-  const imports = [...CHANGED_MODULES.keys()].map((name) => `import '${name}';\n`).join('');
-  const course = courseToGrade({ course: courseWith({ 'a.ts': imports + testSource('a') }) });
-  expect(idsOfLab1(course)).toContain('lab1/a');
-});
-
-test('a test may import a renamed export by its earlier name', () => {
-  const source = `import { deepEqual } from 'node:assert';
-import { moduleOf } from '#grader/scenarios/mvcc/transaction-requests';
-import { CommittedRegionMap, RegionMap } from '#harness/checkers/store/region-map';
-import { describeThrown, textOf } from '#harness/simulation/failure-from';
-deepEqual([RegionMap, textOf], [CommittedRegionMap, describeThrown]);
-deepEqual([moduleOf('kvGet'), moduleOf('kvCheckTxnStatus')], ['#labs/lab4b/get', '#labs/lab4c/check-txn-status']);
-`;
-  const course = courseToGrade({ course: courseWith({ 'a.ts': source + testSource('a') }) });
-  expect(idsOfLab1(course)).toContain('lab1/a');
+test.each([
+  '#grader/catalogue/define-test',
+  '#grader/scenarios/draws',
+  '#grader/suites/lab1/answered-client',
+  '#harness/scenario/check',
+  '#cluster/raft-node',
+  '#server/system/files',
+  '#sql/errors',
+])('the private module %s is refused, and the message names what a test can import', (name) => {
+  const course = courseWith({ 'a.ts': `import '${name}';\n${testSource('a')}` });
+  expect(() => courseToGrade({ course })).toThrow(
+    `a.ts:1 cannot import '${name}': it is not available to a test. Import only typekv/lab, typekv/kit/…`,
+  );
 });
 
 test("a test may import a type without the word 'type'", () => {
-  const source =
-    "import { Purpose, purpose } from '#harness/simulation/choices/choices';\nlet p: Purpose = purpose('p');\n";
+  const source = "import { Engine } from 'typekv/kit/engine';\nlet engine: Engine;\n";
   const course = courseToGrade({ course: courseWith({ 'a.ts': source + testSource('a') }) });
   expect(idsOfLab1(course)).toContain('lab1/a');
 });

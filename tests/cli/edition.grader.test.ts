@@ -89,7 +89,7 @@ describe('a new project', () => {
 
   test("the packed file has the instructor's public test, and no byte of the hidden one", () => {
     const archive = gunzipSync(readFileSync(join(student.path, 'typekv.tgz')));
-    const texts = ['A get returns a value of 100 kB', SECRET, 'tests/exam', 'lab1/overwrite', 'rounds.at(-1));'];
+    const texts = ['A get returns a value of 100 kB', SECRET, 'tests/exam', 'lab1/overwrite', 'rounds.at(-1)];'];
     expect(texts.filter((text) => archive.includes(text))).toEqual([texts[0]]);
     expect(readFileSync(join(home, 'grader', 'extra-tests', 'tests', 'large-value.ts.txt'), 'utf8')).toContain(
       texts[0],

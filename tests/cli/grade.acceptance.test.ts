@@ -110,8 +110,6 @@ function resultShape(id: string): unknown {
     replay: expect.stringContaining(`npx typekv grade lab1 --test ${id.split('/')[1]} `) as string,
     docs: expect.stringMatching(/^docs\/lab1\.md#[a-z]/) as string,
     references,
-    // The first release called this field `reading`.
-    reading: references,
   };
   const failed = { ...passed, earned: 0, verdict: 'violation', failure: expect.objectContaining(failure) as object };
   const result = (readJson('json') as { parts: { tests: { id: string; verdict: string }[] }[] }).parts[0]!.tests.find(

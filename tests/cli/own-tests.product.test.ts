@@ -46,30 +46,25 @@ test('grade --course shows a failure of a hidden test with a report whose comman
   const options = ['--course', course, '--solution', ben, '--json', join(folder, 'ben.json')];
   const { status } = await callTypekv('grade', 'lab1', '--test', 'overwrite', ...options, ...common);
   const [test] = (JSON.parse(read('ben.json')) as GradeResults).parts[0]!.tests;
-  expect([status, test]).toMatchObject([EXIT.pointsLost, { hidden: true, failure: { rule: 'requests' } }]);
+  expect([status, test]).toMatchObject([EXIT.pointsLost, { hidden: true, failure: { rule: 'Requests' } }]);
   expect(test!.failure!.eventsShrunk).not.toBeNull();
   const [, words] = /^Repeat: npx typekv (.*)$/m.exec(read('reports', 'lab1-overwrite-1.txt'))!;
   const replayed = await callTypekv(...words!.split(' '), ...common, '--json', join(folder, 'replayed.json'));
   const [again] = (JSON.parse(read('replayed.json')) as GradeResults).parts[0]!.tests;
-  expect([replayed.status, again!.failure!.rule]).toEqual([EXIT.pointsLost, 'requests']);
+  expect([replayed.status, again!.failure!.rule]).toEqual([EXIT.pointsLost, 'Requests']);
 });
 
-test("a mistake in a test gives no verdict, but a failed check or the solution's error costs points", async () => {
-  const rawPut = "context.clientCode().load('#labs/lab1/raw-api').rawPut";
+test("a mistake in a test gives no verdict, but the solution's error costs points", async () => {
   const bodies = {
-    member: 'context.gone[0];',
+    member: 'world.gone[0];',
     name: 'misspelled();',
-    helper: 'await answeredClient(undefined);',
+    helper: 'await world.sleep(undefined);',
     frozen: 'Object.freeze({ term: 1 }).term = 2;',
-    unawaited: "void (async () => context.gone[0])(); await answeredClient(context, 'requests');",
-    asserted: `equal(typeof ${rawPut}, 'function');`,
-    thrown: `if (!${rawPut}) throw new Error('wrong value');`,
-    solution: "await (await answeredClient(context, 'requests')).expectGet('key', undefined);",
+    unawaited: 'void (async () => world.gone[0])(); await world.sleep(1);',
+    thrown: "throw new Error('wrong value');",
+    solution: "await world.client().call(world.standaloneStore(), 'get', { key: 'key' });",
   };
-  const imports =
-    "import { equal } from 'node:assert'; import { answeredClient } from '#grader/suites/lab1/answered-client';";
-  const sourceOf = ([name, body]: string[]) =>
-    imports + testSource(`own-${name}`, `\n\nasync run(context) { ${body} }`);
+  const sourceOf = ([name, body]: string[]) => testSource(`own-${name}`, '', body);
   const listed = Object.keys(bodies).map((name) => `{ file: ${name}.ts, hidden: false }`);
   const home = join(folder, 'mistakes');
   cpSync(join(PROJECT_ROOT, 'reference', 'lab1'), join(home, 'lab1'), { recursive: true });
@@ -90,11 +85,11 @@ test("a mistake in a test gives no verdict, but a failed check or the solution's
     ...options,
   );
   const { tests } = (JSON.parse(read('mistakes', 'own.json')) as GradeResults).parts[0]!;
-  expect(tests.map(({ verdict, failure }) => /\w+\.ts:\d+(?= \()/.exec(failure!.message)?.[0] ?? verdict)).toEqual([
-    ...['member', 'name', 'helper', 'frozen', 'unawaited'].map((name) => `${name}.ts:5`),
-    ...['crash', 'crash', 'crash'],
+  expect(tests.map(({ verdict, failure }) => /\w+\.ts:\d+(?= \(|: )/.exec(failure!.message)?.[0] ?? verdict)).toEqual([
+    ...['member', 'name', 'helper', 'frozen', 'unawaited', 'thrown'].map((name) => `${name}.ts:3`),
+    'crash',
   ]);
-  expect([status, tests.filter(({ verdict }) => verdict === 'unknown').length]).toEqual([EXIT.internalError, 5]);
+  expect([status, tests.filter(({ verdict }) => verdict === 'unknown').length]).toEqual([EXIT.internalError, 6]);
 });
 
 test('class makes no guess if the course file switches guesses off', async () => {
@@ -191,10 +186,10 @@ describe("a test that the instructor's solution fails", () => {
 });
 
 test('pack refuses a test that imports a file which only a checkout has', async () => {
-  const source = `import '#server/grpc/testing/without-waiting';\n${testSource('own')}`;
+  const source = `import '#kit/engines/conformance';\n${testSource('own')}`;
   const file = writeCourse(join(folder, 'helpers'), { ...sampleCourse(), 'tests/large-value.ts': source });
   expect(await callTypekv('pack', '--course', file, '--out', join(folder, 'own.tgz'))).toMatchObject({
     status: EXIT.usage,
-    stderr: expect.stringContaining('it is not available wherever tests run') as string,
+    stderr: expect.stringContaining('it is not available to a test') as string,
   });
 });

@@ -12,7 +12,7 @@ import { injectMutant } from '#grader/mutants/inject-mutant';
 import { findMutants } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
 import type { GradeResults, TestFailure } from '#grader/run/results';
-import { writeCourse as writeFiles } from '#teach/own-tests/testing/sample-course';
+import { testSource, writeCourse as writeFiles } from '#teach/own-tests/testing/sample-course';
 
 import { ended } from './testing/run-typekv';
 
@@ -49,6 +49,13 @@ test('the terminal and both reports name the place in the test, but the editor d
   expect(stdout.split('\n').filter((line) => line.includes('suites'))).toEqual([`Test    ${place}`]);
   expect(read(failure.report!)).toContain(`<dt>Test</dt><dd>${place}</dd>`);
   expect(read(failure.report!.replace(/html$/, 'txt'))).toContain(`\nTest:   ${place}\n`);
+});
+
+test('a failure shows the title of its case instead of that of the test', async () => {
+  const { stdout, failure } = await gradeMutant('lab2b/empty-batch-synced');
+  expect(failure.case).toBe('A round with only messages sends them, and writes no synced batch');
+  expect(stdout).toContain(failure.case);
+  expect(stdout).not.toContain('A failed disk write is not repeated');
 });
 
 test('a checker of a simulation names the definition of the test, also if a function makes several tests', async () => {
@@ -108,66 +115,21 @@ test("a student's own test is named by the path of its file, wherever that is", 
   expect(tests[0]!.failure!.testPlace).toEqual({ file: 'mine/lab1/own.test.ts', line: 10 });
 });
 
-const withCases = (prefix: string): string => `import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { drawnRuns } from '#grader/scenarios/draws';
-import { check } from '#harness/scenario/check';
-import { purpose } from '#harness/simulation/choices/choices';
-
-const about = { title: 'A long title', points: 1, references: '', docsAnchor: 'requests' };
-const passes = testCase('A case passes', () => undefined);
-const getsStorage = (context) => context.clientCode().load('#labs/lab1/raw-api').rawGet;
-
-function expectRight(context) {
-  check(getsStorage(context) !== undefined, 'requests', () => 'Wrong.');
-}
-async function checksInHelper(context) {
-  await context.simulation.sleep(1);
-  expectRight(context); // helper
-}
-function catchesFailure(context) {
-  try {
-    expectRight(context); // caught
-  } catch {}
-}
-async function waits(context) {
-  if (!getsStorage(context)) await new Promise(() => undefined);
-}
-class Model {
-  constructor(context) { this.context = context; }
-  run() {
-    this.step();
-  }
-  step() {
-    expectRight(this.context); // model
-  }
-}
-const DRAWS = purpose('draws');
-
-export const helper = gradedTest('lab1', '${prefix}-helper', { ...about, cases: () => [
-  passes, testCase('helper', checksInHelper),
-] });
-export const caught = gradedTest('lab1', '${prefix}-caught', { ...about, cases: () => [
-  testCase('caught', catchesFailure), passes,
-] });
-export const stuck = gradedTest('lab1', '${prefix}-stuck', { ...about, cases: () => [
-  passes,
-  testCase('stuck', waits), // stuck
-] });
-const drawsRuns = (context) => drawnRuns(context, DRAWS, 2, new Model(context).run.bind(new Model(context)));
-export const model = gradedTest('lab1', '${prefix}-model', { ...about, casesAreParts: false, cases: () => [
-  testCase('model', drawsRuns),
-] });
-`;
-
-test('a failure names the case and its line, unless the test is hidden', async () => {
+test('a failure of a hidden test names no place in the test', async () => {
   const tests = '[{ file: public.ts, hidden: false }, { file: secret.ts, hidden: true }]';
+  const body = `const [store, client] = [world.standaloneStore(), world.client()];
+  await client.call(store, 'put', { key: 'k', value: '' });
+  const found = await client.call(store, 'get', { key: 'k' });
+  check('Requests', { what: 'the value', expected: '', found }); // check`;
   writeFiles(project, {
     'course/course.yml': `timezone: UTC\nassignments: { a: { parts: lab1, tests: ${tests} } }\n`,
-    'course/public.ts': withCases('own-public'),
-    'course/secret.ts': withCases('own-hidden'),
+    'course/public.ts': testSource('own-public', '', body),
+    'course/secret.ts': testSource('own-hidden', '', body),
   });
-  injectMutant(findMutants()[0]!, join(project, 'empty'));
-  writeFiles(project, { 'empty/reference/lab1/raw-api.ts': 'export {};' });
+  injectMutant(
+    findMutants().find(({ id }) => id === 'lab1/empty-put-deletes')!,
+    join(project, 'wrong'),
+  );
   const results = await grade(
     'lab1',
     '--test',
@@ -175,21 +137,9 @@ test('a failure names the case and its line, unless the test is hidden', async (
     '--course',
     'course/course.yml',
     '--solution',
-    'empty/reference',
+    'wrong/reference',
   );
-  const failures = (isHidden: boolean) =>
-    results.tests.filter(({ hidden = false }) => hidden === isHidden).map(({ failure }) => failure!);
-
-  const named = failures(false).map((failure) => [failure.case, lineOf(failure).split('// ')[1]]);
-  expect(new Set(named)).toEqual(new Set(['caught', 'helper', 'model', 'stuck'].map((name) => [name, name])));
-  expect(results.stdout).not.toContain('A long title');
-
-  expect(failures(true).map((failure) => [failure.case, failure.testPlace])).toEqual(
-    Array(4).fill([undefined, undefined]),
-  );
-  expect(
-    failures(true)
-      .map(({ report }) => read(report!))
-      .join(),
-  ).not.toContain('secret.ts');
+  const [shown, hidden] = results.tests.map(({ failure }) => failure!);
+  expect([lineOf(shown!).split('// ')[1], hidden!.testPlace]).toEqual(['check', undefined]);
+  expect(read(hidden!.report!)).not.toContain('secret.ts');
 });

@@ -11,7 +11,6 @@ import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import { allStates } from '#grader/suites/all-states';
 import type { Part } from '#kit/parts';
-import { TRACES_SEED } from '#tools/release/sample-runs';
 
 /**
  * The last seed with which a test is graded. A test that has a single seed or runs on real sockets behaves the same
@@ -24,8 +23,6 @@ const lastSeedOf = (test: GradedTest): number => (test.kind === 'simulated' ? te
  * the same way with every seed.
  */
 const isSimulation = (test: GradedTest): boolean => test.kind === 'simulated' && test.method === 'simulation';
-
-const isExploration = (test: GradedTest): boolean => test.kind === 'simulated' && test.method === 'exploration';
 
 function gradeReference(plans: readonly PlannedTest[], pool: GradePool): Promise<readonly TestRun[]> {
   const folders = foldersFor(findSolution('reference', EDITION), EDITION.parts, new Set());
@@ -45,10 +42,7 @@ export class ReferenceGrade {
     readonly pool: GradePool,
   ) {
     this.partNames = parts.map(({ name }) => name);
-    // An exploration tries every order of steps with any seed. With this one, the released traces can reuse its run.
-    this.plans = select({ parts: this.partNames }, EDITION).tests.map((plan) =>
-      isExploration(plan.test) ? { ...plan, firstSeed: TRACES_SEED } : plan,
-    );
+    this.plans = select({ parts: this.partNames }, EDITION).tests;
   }
 
   runs(): Promise<readonly TestRun[]> {

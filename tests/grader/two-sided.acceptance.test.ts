@@ -15,7 +15,6 @@ import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { COURSE_PARTS, PARTS, PART_FOLDERS, countedAs } from '#kit/parts';
-import { describeReleasedTraces } from '#tests/releases/released-traces';
 import { generateStubs } from '#tools/stubs/generate-stubs';
 
 import { productionFailure } from './production-oracle';
@@ -74,8 +73,6 @@ describeReference(referenceGrade, {
   // four scenarios: transfers, write skew, reads during writes, and scans during deletes.
   'lab4c/explored': [307, 122, 127, 99, 17_459, 2_941, 3_849, 2_910],
 });
-
-describeReleasedTraces(referenceGrade);
 
 test('the points of a lab, and of each part of an optional lab, add up to 100', () => {
   for (const total of new Set(PARTS.map(countedAs))) {

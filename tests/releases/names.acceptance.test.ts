@@ -3,15 +3,12 @@
  * exports with their members. Method: look up the names that `npm run record:release` has recorded. If a name must
  * change, adapt the old one in `releases/`.
  */
-import { join } from 'node:path';
-
 import { makeProgram } from '#cli/program';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import { suiteOf } from '#grader/catalogue/suites';
 import { EXTRA_TESTS_FOLDER } from '#grader/catalogue/tests-of-edition';
 import { PROJECT_ROOT } from '#grader/root';
-import { FIRST_RELEASE_TYPES, RENAMED_EXPORTS } from '#releases/first-release';
 import { CheckoutProgram } from '#tools/release/checkout-program';
 import { commandNames } from '#tools/release/command-names';
 import { ExportedNames } from '#tools/release/exported-names';
@@ -28,17 +25,8 @@ beforeAll(async () => {
     if (words.at(-1) !== '--help') return new CheckoutProgram(PROJECT_ROOT).print(...words);
     return (program.commands.find((command) => command.name() === words[0]) ?? program).helpInformation();
   });
-  exported = new ExportedNames(PROJECT_ROOT, publicModules(PROJECT_ROOT), [join(PROJECT_ROOT, FIRST_RELEASE_TYPES)]);
+  exported = new ExportedNames(PROJECT_ROOT, publicModules(PROJECT_ROOT), []);
 });
-
-/** The released exports under their current names. The loader gives a solution of the first release both names. */
-function withCurrentNames(exports: Names): Names {
-  const entries = Object.entries(exports).map(([owner, paths]) => {
-    const [module, kind, name] = owner.split(' ') as [string, string, string];
-    return [`${module} ${kind} ${RENAMED_EXPORTS[module]?.[name] ?? name}`, paths] as const;
-  });
-  return Object.fromEntries(entries);
-}
 
 describe.each(RELEASES)('release %s', (release) => {
   const released = readNames(release);
@@ -53,7 +41,7 @@ describe.each(RELEASES)('release %s', (release) => {
   });
 
   test('the exports exist, with their members and parameters', () => {
-    const exports = withCurrentNames(released.exports);
+    const exports = released.exports;
     expect(missingNames(exports, exported.keep(exports))).toEqual([]);
   });
 

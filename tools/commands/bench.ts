@@ -11,7 +11,6 @@ import { showProgress } from '#cli/progress/progress';
 import { UsageError } from '#grader/usage-error';
 import { benchSnapshotIsolation } from '#harness/checkers/snapshot-isolation/snapshot-isolation.bench';
 import { benchedSolutionOption, benchEngines } from '#operations/engine/bench-engines';
-import { currentBenchmark } from '#releases/renamed';
 import { benchCluster, benchGrowth, benchIdle, benchOverload } from '#tools/bench/reports/cluster';
 import { benchFailingGrades, benchGrade, benchSaves } from '#tools/bench/reports/grades';
 import {
@@ -83,7 +82,7 @@ const SYSBENCH_SECONDS = 2;
 
 export function define(command: Command): Action {
   command
-    .addOption(onlyOption())
+    .addOption(new Option('--only <name>', 'only these measurements').choices(BENCHMARKS.map(({ name }) => name)))
     .option('--histories <dir>', 'a folder of published histories, for the checkers')
     .option(
       '--seconds <n>',
@@ -119,13 +118,6 @@ export const optionRules: OptionRules<BenchFlags> = {
 function usedBy(...benchmarks: string[]): OptionRule<BenchFlags> {
   const uses = benchmarks.map((name) => `--only ${name}`).join(' or ');
   return ({ only }) => only !== undefined && !benchmarks.includes(only) && `on --only ${only}. Use it with ${uses}`;
-}
-
-/** The option `--only`. It offers the current names, and also accepts those of earlier releases. */
-function onlyOption(): Option {
-  const only = new Option('--only <name>', 'only these measurements').choices(BENCHMARKS.map(({ name }) => name));
-  const choose = only.parseArg!;
-  return only.argParser((name, previous) => choose(currentBenchmark(name), previous));
 }
 
 /** Prints one line per figure. Asserts nothing: figures depend on the machine, and tests must not. */

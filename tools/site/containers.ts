@@ -1,6 +1,5 @@
 import { type PageEdition, pageFor } from '#cli/docs/edition-page';
 import { escapeMarkup } from '#harness/report/story/html/escape';
-import { RENAMED_EXPORTS } from '#releases/first-release';
 import { codeCell, htmlTable } from '#teach/markdown/html-table';
 import type { Markdown, Token } from '#teach/markdown/markdown-types';
 
@@ -22,7 +21,6 @@ import { parseMarkedBlocks } from './marked-blocks';
  * - `fields FILE INTERFACE` becomes a table of the interface's fields.
  * - `json FILE INTERFACE` becomes a table of a JSON format, with the fields of nested objects.
  * - `commands`, `options COMMAND` and `shared-options` become tables of the command line.
- * - `renamed-exports` becomes a table of the names that exports had in the first release.
  * - `metrics` and `sql-…` become the tables of `database-tables.ts`.
  */
 export function addContainers(markdown: Markdown, edition: PageEdition, generators: Generators): void {
@@ -52,7 +50,6 @@ export const TABLES: Readonly<Record<string, (from: Generators, words: readonly 
   commands: (from) => from('reference-tables/command-tables').commandsTable(),
   options: (from, words) => from('reference-tables/command-tables').optionsTable(words),
   'shared-options': (from) => from('reference-tables/command-tables').sharedOptionsTable(),
-  'renamed-exports': renamedExportsTable,
   metrics: (from) => from('database-tables').metricsTable(),
   'sql-collations': (from) => from('database-tables').collationsTable(),
   'sql-functions': (from) => from('database-tables').functionsTable(),
@@ -101,12 +98,4 @@ function addTable(markdown: Markdown, name: string, table: (words: readonly stri
 /** The HTML of the table whose block begins with `token`. */
 export function tableOf(token: Token): string {
   return (token.meta as { table: () => string }).table();
-}
-
-/** The exports that had other names in the first release. */
-function renamedExportsTable(): string {
-  const rows = Object.entries(RENAMED_EXPORTS).flatMap(([module, names]) =>
-    Object.entries(names).map(([released, current]) => [module, released, current].map(codeCell)),
-  );
-  return htmlTable({ label: 'Renamed exports', columns: ['Module', 'Old name', 'Current name'], rows });
 }

@@ -153,8 +153,5 @@ function resolveImport(name: string, importer: string): readonly string[] {
 
 function inFolder(name: string): string | undefined {
   if (name.startsWith('typekv/kit/')) return name.slice('typekv'.length);
-  if (!name.startsWith('#')) return undefined;
-  const path = name.slice(1);
-  // Solutions that were written for TypeKV's first release import parts as `#lab1/…`. Map these imports to `labs/`.
-  return /^lab\d/.test(path) ? `/labs/${path}` : `/${path}`;
+  return name.startsWith('#') ? `/${name.slice(1)}` : undefined;
 }

@@ -1,4 +1,4 @@
-import { basename, dirname, sep } from 'node:path';
+import { basename, sep } from 'node:path';
 
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { checkedFunctions } from '#grader/suites/checked-functions';
@@ -13,7 +13,6 @@ import { toJavaScript } from '#harness/workers/loader/javascript';
 import { namedFunctions } from '#harness/workers/loader/named-functions';
 import { showPath } from '#harness/workers/loader/show-path';
 import { COURSE_PARTS } from '#kit/parts';
-import { isOfFirstRelease } from '#releases/first-release';
 
 import { CalledFunctions } from './called-functions';
 import { CONTRACTS } from './catalogue';
@@ -173,8 +172,6 @@ export class CheckedSolution {
 
   private contractsFor(folder: string | undefined, file: string): Members {
     const name = `${folder}/${basename(file).toLowerCase()}`;
-    // In the first release, `applyCommitted` promised less. The loader's adapter does the rest.
-    if (name === 'lab2b/apply.ts' && isOfFirstRelease([dirname(file)])) return {};
     return (CONTRACTS[name] ?? {}) as Members;
   }
 }

@@ -40,12 +40,12 @@ const oneTest = (id: string, part: string): string =>
   `import { test } from 'typekv/lab';\ntest('${id}', { part: '${part}' }, (world) => world.sleep(1));\n`;
 
 export const RELAY_FILES: ExtraTestFiles = {
-  public: ['relay/tests.ts', 'internal.ts', 'of-lab1.ts'],
+  public: ['relay/tests.ts', 'needs-node.ts', 'of-lab1.ts'],
   hidden: ['hidden.ts'],
   sources: {
     'relay/tests.ts': TESTS,
     'relay/helper.ts': 'export const VALUE: number = 7;',
-    'internal.ts': `import '#harness/verdict/verdict';\n${oneTest('internal', 'relay')}`,
+    'needs-node.ts': `import 'node:path';\n${oneTest('needs-node', 'relay')}`,
     'of-lab1.ts': oneTest('added', 'lab1'),
     'hidden.ts': `import './hidden-helper';\n${oneTest('top-secret', 'relay')}`,
     'hidden-helper.ts': "export const answer = 'top-secret';",

@@ -18,7 +18,6 @@ export const GIVEN_FILES = [
   'reference/lab4a/mvcc.ts',
   'cluster/store/store.ts',
   'harness/workers/pool/watchdog.js',
-  'releases/renamed.ts',
   'grader/suites/lab1/tests.ts',
   'grader/run/check-answer.ts',
   'cli/commands/grade.ts',

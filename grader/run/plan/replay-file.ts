@@ -5,8 +5,9 @@ import type { Decision } from '#harness/simulation/decisions/decision';
 import type { RunVariation } from '#harness/scenario/context';
 import { type Fault, descriptionOf, isFaultKind } from '#harness/simulation/faults/kinds';
 import { isRecord } from '#harness/workers/pool/protocol';
-import { currentVariation, withCurrentSteps } from '#releases/renamed';
 import { UsageError } from '#grader/usage-error';
+
+import { currentVariation } from './stored-variation';
 
 /** A shrunk failing run as a file, for `--replay`. */
 export interface ReplayFile {
@@ -14,7 +15,7 @@ export interface ReplayFile {
   /** The test's id. */
   readonly test: string;
   readonly seed: number;
-  /** It always has `steps` and `settings`, which distinguish it from the file of an earlier release. */
+  /** It always has `steps` and `settings`, because `currentVariation` takes a file without them for an old one. */
   readonly variation: RunVariation;
 }
 
@@ -39,7 +40,7 @@ export function readReplay(path: string): ReplayFile {
     );
   }
   if (isRecord(content) && isRecord(content.variation))
-    content = { ...content, variation: withCurrentSteps(content.test, currentVariation(content.variation)) };
+    content = { ...content, variation: currentVariation(content.test, content.variation) };
   const problem = problemOf(content);
   return problem === undefined ? (content as ReplayFile) : refuse(`this is not a replay file: ${problem}`);
 }

@@ -66,18 +66,6 @@ export function versionOf({ key, commitTimestamp }: ExpectedChange): string {
   return `${commitTimestamp} ${keyId(key)}`;
 }
 
-/** Like `checkChanges`, for instructors' tests that compare descriptions. */
-export function compareChanges(
-  expected: readonly string[],
-  found: readonly string[],
-  property: Property,
-  why: string,
-): void {
-  const missing = expected.filter((change) => !found.includes(change));
-  const unexpected = found.filter((change) => !expected.includes(change));
-  check(missing.length + unexpected.length === 0, property, () => describeDifferences(why, missing, unexpected));
-}
-
 function describeDifferences(why: string, missing: readonly string[], unexpected: readonly string[]): string {
   const lines = [
     ...missing.map((change) => `expected, and missing: ${change}`),

@@ -20,14 +20,7 @@ import { printTimestamp } from '#kit/timestamp';
 import { returns } from '#harness/trace/facts';
 import { withSubject } from '#harness/verdict/subject';
 
-import {
-  type ExpectedChange,
-  checkChanges,
-  compareChanges,
-  describeChangeAt,
-  listBriefly,
-  versionOf,
-} from './compare-changes';
+import { type ExpectedChange, checkChanges, describeChangeAt, listBriefly, versionOf } from './compare-changes';
 import { CountedReader } from './counted-reader';
 import { hasWrongChanges } from './feed-harm';
 
@@ -38,8 +31,8 @@ interface RegionService {
 }
 
 export interface Expected {
-  /** In any order. An instructor's test may also pass the texts of `describeChangeAt`. */
-  readonly changes: readonly ExpectedChange[] | readonly string[];
+  /** In any order. */
+  readonly changes: readonly ExpectedChange[];
   readonly property?: Property;
   /** A sentence for the failure message that explains the expected result. */
   readonly why: string;
@@ -289,8 +282,7 @@ export class CheckedFeed {
 
   async expectNext({ changes, property = 'changes of a region', why }: Expected): Promise<bigint> {
     const found = await this.next(why);
-    if (changes.every((change) => typeof change === 'object')) this.checkChanges(changes, found, property, why);
-    else compareChanges(changes as readonly string[], found.changes.map(describeChangeAt), property, why);
+    this.checkChanges(changes, found, property, why);
     return found.resolved;
   }
 

@@ -418,11 +418,6 @@ export function entryResult({ index, term }: { readonly index: number; readonly 
   return returns(`${index}@${term}`);
 }
 
-/** Only the description of `entryResult`. Instructors' tests import it. */
-export function returnsEntry(entry: Parameters<typeof entryResult>[0]): string {
-  return entryResult(entry).what;
-}
-
 export function tickCall(): CallNote {
   return { what: 'tick', method: 'tick' };
 }

@@ -1,5 +1,5 @@
 /** The requests of lab4b as data: a test sends them to a solution and to a model, and compares the responses. */
-import type { RequestName, TransactionRequests } from '#grader/scenarios/mvcc/transaction-requests';
+import type { RequestName } from '#grader/scenarios/mvcc/transaction-requests';
 import { type RegionModel, commit, lockOf, valueAt, withLocks } from '#grader/scenarios/mvcc/region-model';
 import type { Overlooked } from '#harness/verdict/detail';
 import { EMPTY_BYTES } from '#kit/bytes';
@@ -14,7 +14,7 @@ import {
 } from '#kit/wire/kvrpc';
 
 import { ABORT, type ResponseTo, SUCCESS } from './compare-responses';
-import { describeAnswer, describeGetResponse } from './describe-responses';
+import { describeAnswer } from './describe-responses';
 import { allowedErrors, prewriteErrors } from './prewrite-errors';
 
 export type AnyRequest =
@@ -80,17 +80,4 @@ function getFromModel(region: RegionModel, { key, version }: GetRequest): GetRes
   if (lock !== undefined && lock.startTimestamp <= version) return GetResponse.create({ error: locked(key, lock) });
   const value = valueAt(region, key, version);
   return value === undefined ? { value: EMPTY_BYTES, notFound: true } : { value, notFound: false };
-}
-
-/** Sends a request, and describes the response. This function and the next two are for instructors' tests. */
-export async function send(requests: TransactionRequests, { kind, request }: AnyRequest): Promise<string> {
-  return describeAnswer(HANDLER_OF[kind], await requests[HANDLER_OF[kind]](request as never));
-}
-
-export function lockedResponse(key: Uint8Array, lock: Parameters<typeof locked>[1]): string {
-  return describeGetResponse(GetResponse.create({ error: locked(key, lock) }));
-}
-
-export function valueResponse(value: Uint8Array): string {
-  return describeGetResponse({ value, notFound: false });
 }

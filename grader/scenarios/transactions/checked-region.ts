@@ -29,7 +29,7 @@ import { compareResponses, indentedSome, shortened } from './shorten';
 
 export interface Expectation {
   /** See `sameResponse`. */
-  readonly response: object | string;
+  readonly response: object;
   /** The data on the disk afterwards. */
   readonly disk: MemTree;
   /** Another outcome that the page allows. It applies if the solution gives its response. */
@@ -190,23 +190,6 @@ export class CheckedRegion {
     return found;
   }
 
-  /**
-   * For instructors' tests that compare descriptions.
-   * @param call sends the request, and returns a description of the response
-   */
-  async expectCall(
-    text: string,
-    call: () => Promise<string>,
-    expectation: Expectation & { response: string },
-  ): Promise<void> {
-    const [before, { response }] = [this.disk, expectation];
-    const found = await call();
-    this.checkExchange(
-      { text, before, isRight: () => found === response, print: () => [response, found] },
-      expectation,
-    );
-  }
-
   /** A store sends a response some time after the handler has returned, so the next request must not change it. */
   private checkPreviousResponse(next: string, property: Property): void {
     const { previous } = this;
@@ -284,14 +267,4 @@ export function describeNeedless(needless: readonly string[]): string {
     'The response and the records are right. Expected that it writes only what changes. Found:\n' +
     `${indentedSome(needless)}`
   );
-}
-
-/** Like `compareDisks`, for instructors' tests that compare descriptions of records. */
-export function compareRecords(expected: readonly string[], found: readonly string[]): readonly string[] {
-  const [isExpected, isFound] = [new Set(expected), new Set(found)];
-  const missing = expected.filter((record) => !isFound.has(record)).map((record) => `expected, and missing: ${record}`);
-  const unexpected = found
-    .filter((record) => !isExpected.has(record))
-    .map((record) => `found, and not expected: ${record}`);
-  return [...missing, ...unexpected];
 }

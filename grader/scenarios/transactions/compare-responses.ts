@@ -92,27 +92,20 @@ export function printFields<Value>(
   return printBoth(left, right, (fields) => print(fields === left ? expected : found));
 }
 
-/** @param expected a response, or in an instructor's test also a text as `describeAnswer` prints it */
 export function sameResponse(
   name: RequestName,
-  expected: object | string,
+  expected: object,
   found: unknown,
   overlooked: Overlooked = [],
 ): boolean {
-  if (typeof expected === 'string') return expected === describeAnswer(name, found);
   return sameFields<never>(expected as never, found as never, (response) =>
     FIELDS[name](response, comparedFields(overlooked)),
   );
 }
 
 /** Prints two responses for a message. If they differ only in bytes that a text omits, it shows these bytes. */
-export function printResponses(
-  name: RequestName,
-  expected: object | string,
-  found: unknown,
-): [expected: string, found: string] {
+export function printResponses(name: RequestName, expected: object, found: unknown): [expected: string, found: string] {
   const print = (response: unknown): string => describeAnswer(name, response);
-  if (typeof expected === 'string') return [expected, print(found)];
   if (name === 'kvScan' && print(expected) === print(found) && !sameResponse(name, expected, found))
     return printPairs(expected as ScanResponse, found as ScanResponse);
   return printFields<never>(

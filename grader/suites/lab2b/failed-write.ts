@@ -4,6 +4,7 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import type { Property } from '#harness/verdict/property';
 import { TypeKVError } from '#kit/errors';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { type Message, MessageType } from '#kit/wire/raft';
@@ -26,7 +27,7 @@ export const failedWrite = gradedTest('lab2b', 'no-needless-write', {
   points: 1,
   settings: [ALL_FIELDS],
   references: paper('figure 2'),
-  docsAnchor: 'group-commit',
+  docsAnchor: 'durability',
   casesAreParts: false,
   cases: () => [
     testCase('A round with only messages sends them, and writes no synced batch', nothingToPersist),
@@ -101,8 +102,8 @@ async function failsOnce(context: ScenarioContext, { what, which, isLarge }: Fai
   peer.raft.follow(peer.on(2), 2, [makeEntry(2, 2)]);
   peer.raft.commit();
   let failedAt = 0;
-  let advanced = 0;
-  peer.raft.onAdvance = () => advanced++;
+  const advanced = { before: 0, after: 0 };
+  peer.raft.onAdvance = () => advanced[failedAt === 0 ? 'before' : 'after']++;
   const error = new TypeKVError('DiskError', 'injected by the test');
   store.engine.fail(error, (write) => {
     if (failedAt > 0 || !which(write)) return false;
@@ -111,14 +112,15 @@ async function failsOnce(context: ScenarioContext, { what, which, isLarge }: Fai
   });
   await store.expectFailure(error, peer);
   const later = store.engine.writes.length - failedAt;
-  check(later === 0, PROPERTY, () => `Once, ${what} failed. Expected no write after that, found ${later}.`);
-  check(
-    advanced === 0,
-    'group commit',
-    () =>
-      `Once, ${what} failed. Expected no call of advance for this ready, neither before nor after the write; ` +
-      `found ${advanced}.`,
-  );
+  check(later === 0, 'write failed', () => `Once, ${what} failed. Expected no write after that, found ${later}.`);
+  const expectNoAdvance = (when: keyof typeof advanced, property: Property): void =>
+    check(
+      advanced[when] === 0,
+      property,
+      () => `Once, ${what} failed. Expected no call of advance ${when} that write, found ${advanced[when]}.`,
+    );
+  expectNoAdvance('before', 'group commit');
+  expectNoAdvance('after', 'write failed');
   callback.expectNothingYet(`${what} failed`, 'done');
   lost.expectNothingYet(`${what} failed`, 'refused');
 }

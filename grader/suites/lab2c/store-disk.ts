@@ -1,13 +1,10 @@
 import { bytesOf, concatBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteOperation } from '#kit/engine';
-import { MemTree } from '#kit/engines/mem-tree';
 import { makeEntry } from '#kit/raft/message';
 import { type DurableApplyState, putApplyState, putEntry, putRaftState, putRegion } from '#kit/store/records';
 import { type SnapshotEntry, encodeSnapshotEntries, encodeSnapshotRegion } from '#kit/store/snapshot-data';
 import type { Region } from '#kit/wire/meta';
-
-import { printDatum, readData } from '#grader/scenarios/store/read-disk';
 
 /** The two regions of a store. The tests change the first; the second must stay unchanged. */
 export const REGION: Region = regionOf(1, 'b', 'm');
@@ -117,9 +114,4 @@ export function snapshotBytes(data = NEW_DATA): Uint8Array {
 /** All data of the store after the installation. */
 export function installedData(data = NEW_DATA): readonly SnapshotEntry[] {
   return [...OUTSIDE_DATA, ...data];
-}
-
-/** `installedData` in the order of a disk, each as `printDatum` prints it. */
-export function dataAfterInstallation(data = NEW_DATA): readonly string[] {
-  return readData(MemTree.empty().apply(installedData(data).map(put))).map(printDatum);
 }

@@ -134,8 +134,6 @@ export function recordsOfPeer(regionId: number): readonly string[] {
   return ['apply state', 'raft state', 'region'].map((kind) => `${kind} of region ${regionId}`);
 }
 
-export const RIGHT_HALF_RECORDS = recordsOfPeer(8);
-
 /**
  * Checks that the batch writes exactly these records (such as `region of region 7`), in any order, and no client data.
  * It may also delete other records of the same regions.

@@ -37,11 +37,6 @@ export class FakeRegionPeer extends FakePeer {
     Object.assign(this, { view: this.regionView() });
   }
 
-  /** The regions of `started`. Instructors' tests for version 0.2.0 read this member. */
-  get startedRegions(): Region[] {
-    return this.started.map(({ region }) => region);
-  }
-
   private startPeer(initial: InitialPeer): void {
     this.raft.onCall(callsFake('startPeer', { given: `of region ${initial.region.id}` }));
     this.started.push({ ...initial, region: frozen(initial.region) });

@@ -195,16 +195,13 @@ export class ReportedCluster {
     });
   }
 
-  /**
-   * Checks the counters of one store.
-   * @param counters instructors' tests for earlier versions pass the text of `describeStore`
-   */
-  expectStore(storeId: number, counters: StoreCounters | string, property: Property, when: string): void {
+  /** Checks the counters of one store. */
+  expectStore(storeId: number, counters: StoreCounters, property: Property, when: string): void {
     const own = plainCounters(new Map([...this.cluster.counters].filter(([id]) => id === storeId)));
     const found = describeCounters(own);
-    const wanted = `store ${storeId}: ${typeof counters === 'string' ? counters : describeStore(counters)}`;
+    const wanted = `store ${storeId}: ${describeStore(counters)}`;
     check(
-      typeof counters === 'string' ? wanted === found : equalValues(counters, own.get(storeId)),
+      equalValues(counters, own.get(storeId)),
       property,
       () => `${when}. Expected\n${indented(wanted)}\nFound:\n${indented(found)}`,
     );

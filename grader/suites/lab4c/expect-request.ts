@@ -14,7 +14,7 @@ export interface ExpectedAnswer extends Pick<Expectation, 'alternative'> {
   /** The property that wrong records violate. Default: `property`. */
   readonly ofRecords?: Property;
   /** See `sameResponse`. */
-  readonly response: object | string;
+  readonly response: object;
   /** All records of the region after the request. Default: the same as before. */
   readonly after?: WriteBatch;
   /** A sentence for the failure message that explains the expected result. */

@@ -5,7 +5,7 @@
 import { type RegionModel, lockOf } from '#grader/scenarios/mvcc/region-model';
 import type { Executed } from '#grader/scenarios/transactions/any-request';
 import { ABORT, SUCCESS, sameResponse } from '#grader/scenarios/transactions/compare-responses';
-import { COMMITTED, REFUSED, describeAnswer } from '#grader/scenarios/transactions/describe-responses';
+import { COMMITTED, describeAnswer } from '#grader/scenarios/transactions/describe-responses';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { printBytes } from '#kit/bytes';
@@ -33,7 +33,6 @@ export function resolveWritten(before: RegionModel, after: MemTree, request: Res
 
 export interface ResolveAnswer {
   readonly request: ResolveLockRequest;
-  /** The response, or in an instructor's test its description. */
   readonly found: unknown;
   /** All states of the region that the request may have read, from its start to its response. */
   readonly seen: readonly RegionModel[];
@@ -48,11 +47,11 @@ export interface ResolveAnswer {
  */
 export function checkResolved({ request, found, seen, property, fail }: ResolveAnswer): void {
   const { startVersion } = request;
-  const isRefused = found === REFUSED || sameResponse('kvResolveLock', ABORT, found);
+  const isRefused = sameResponse('kvResolveLock', ABORT, found);
   // Also accepted: an error, if a key of the transaction already has the opposite outcome.
   if (isRefused && seen.some((region) => hasOppositeOutcome(region, request))) return;
-  const text = typeof found === 'string' ? found : describeAnswer('kvResolveLock', found);
-  const succeeded = typeof found === 'string' ? found === COMMITTED : sameResponse('kvResolveLock', SUCCESS, found);
+  const text = describeAnswer('kvResolveLock', found);
+  const succeeded = sameResponse('kvResolveLock', SUCCESS, found);
   check(succeeded, property, () => fail(`Expected ${COMMITTED}; found ${text}.`));
   const left = lockedKeys(seen[0]!, startVersion).filter((key) =>
     seen.every((region) => lockOf(region, key)?.startTimestamp === startVersion),

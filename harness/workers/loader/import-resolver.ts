@@ -17,7 +17,6 @@ import { filesBelow } from '#harness/workers/loader/similar-names';
 import { ForbiddenCall, SolutionError } from '#harness/workers/loader/solution-error';
 import { describeMissing, typescriptFile } from '#harness/workers/loader/solution-files';
 import { brokenInstallation } from '#harness/verdict/verdict';
-import { currentImport } from '#releases/renamed';
 
 export interface ResolverOptions {
   /** The folder that contains `kit/`, `cluster/` and `sql/`. */
@@ -138,8 +137,7 @@ export class ImportResolver {
   }
 
   /** The standard spelling of an import. A path to a file of the same part, or to a helper, stays a path. */
-  private nameFor(written: string, importer: string | undefined): string {
-    const name = currentImport(written);
+  private nameFor(name: string, importer: string | undefined): string {
     const part = this.nearestPart(importer);
     if (importer === undefined || part === undefined) return name;
     if (!isRelative(name)) return standardName(name);

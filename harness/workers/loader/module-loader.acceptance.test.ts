@@ -72,14 +72,6 @@ test('the host decides which given code belongs to an instance, and shares all o
   expect(load('#sql/server')).toEqual({ found: [1, expect.objectContaining({ name: '#cluster/client' })] });
 });
 
-test('a part may name another part as in the first release', () => {
-  const { instance } = tree({
-    'parts/lab1/one.ts': 'export const one: number = 1;',
-    'parts/lab2/two.ts': "import { one } from '#lab1/one';\nexport const two = one + 1;",
-  });
-  expect(instance().load('#labs/lab2/two')).toEqual({ two: 2 });
-});
-
 test("a part's own files are found relative to each other, and a folder by its index", () => {
   const { instance } = tree({
     'parts/lab1/main.ts': "export { deep } from './inner/deep';\nexport { index } from './inner';",

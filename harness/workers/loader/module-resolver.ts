@@ -13,7 +13,6 @@ import { isOfferedNodeModule, nodeModule } from '#harness/workers/loader/node-ap
 import { readHelperFile, readSolutionFile } from '#harness/workers/loader/solution-files';
 import type { SourceLines } from '#harness/workers/loader/source-lines';
 import { brokenInstallation } from '#harness/verdict/verdict';
-import { adaptExports, isOfFirstRelease } from '#releases/first-release';
 
 export interface ModuleResolverOptions extends ResolverOptions {
   /**
@@ -53,16 +52,13 @@ export class ModuleResolver {
   readonly overlaid = new Set<string>();
   /** The compiled files that the solution's author wrote. */
   readonly authored = new Map<string, SourceLines>();
-  readonly isOfFirstRelease: boolean;
   private readonly compiled = new Map<string, CompiledText>();
   private readonly shared = new Map<ResolvedImport, unknown>();
 
   constructor(
     private readonly options: ModuleResolverOptions,
     private readonly resolver: ImportResolver,
-  ) {
-    this.isOfFirstRelease = isOfFirstRelease(options.parts.values());
-  }
+  ) {}
 
   /**
    * Loads a shared module and caches it, because Node's module resolution would otherwise be most of the cost of
@@ -78,7 +74,7 @@ export class ModuleResolver {
       return isBySolution ? forbiddenPart(this.resolver.refusalOfPart(name)) : absentPart(name);
     if (isBySolution && isOfferedNodeModule(name)) return nodeModule(name);
     try {
-      return this.shareModule(name);
+      return this.options.requireShared(name);
     } catch (error) {
       checkCompilerFolder(error);
       if (!isModuleMissing(error)) throw error;
@@ -86,11 +82,6 @@ export class ModuleResolver {
       const isMistyped = isBySolution && !existsSync(join(this.options.root, `${name.slice(1)}.ts`));
       throw isMistyped ? error : brokenInstallation(error.message.split('\n', 1)[0]!);
     }
-  }
-
-  private shareModule(name: string): unknown {
-    const exports = this.options.requireShared(name);
-    return this.isOfFirstRelease ? adaptExports(name, '', exports as object) : exports;
   }
 
   compile(file: string): CompiledText {
@@ -103,9 +94,7 @@ export class ModuleResolver {
       const isGiven = !this.resolver.isOfSolution(file);
       const plain = compile({ file, source, parameterNames: PARAMETERS, restricted: !isGiven });
       if (!isGiven && !this.resolver.isAssumed(file)) this.authored.set(file, plain.lines);
-      let { run } = plain;
-      if (home !== undefined && this.isOfFirstRelease) run = adapted(name, source, run);
-      else if (this.options.hasPlainExports === true) run = withPlainExports(source, run);
+      const run = this.options.hasPlainExports === true ? withPlainExports(source, plain.run) : plain.run;
       compiled = { file, source, givenName: isGiven ? name : undefined, run, parameters: plain.parameters };
       this.compiled.set(file, compiled);
     }
@@ -124,15 +113,6 @@ export class ModuleResolver {
     this.overlaid.add(path.split(sep).join('/'));
     return decodeText(readFileSync(join(overlay, path)));
   }
-}
-
-/** Wraps a module, so that its exports pass through `adaptExports`. */
-function adapted(name: string, source: string, run: ModuleFunction): ModuleFunction {
-  return (exports, require, module, ...capabilities) => {
-    run(exports, require, module, ...capabilities);
-    const own = module as { exports: object };
-    own.exports = adaptExports(name, source, own.exports);
-  };
 }
 
 function withPlainExports(source: string, run: ModuleFunction): ModuleFunction {

@@ -5,7 +5,6 @@ import { isAbsolute, join, normalize } from 'node:path';
 import { type System, THIS_SYSTEM } from '#server/system/system';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
-import { FIRST_RELEASE_TYPES } from '#releases/first-release';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isBelow } from '#server/system/paths';
 
@@ -35,15 +34,13 @@ const SYSTEM = [
 
 /**
  * The paths of TypeKV that a grade or a type check loads. Solutions are not among them: `reference/`, the
- * solutions of earlier releases, and the cache of compiled solutions.
+ * solutions in `tests/`, and the cache of compiled solutions.
  */
 const OWN = [
   ...['package.json', 'tsconfig.json', 'node_modules', 'kit', 'cluster', 'server', 'sql', 'harness'],
   'teach/class/jobs',
   // The suites of lab6 load the SQL front end, which imports the stubs.
   'labs',
-  ...['first-release', 'first-release-store', 'renamed', 'test-imports'].map((name) => `releases/${name}.ts`),
-  FIRST_RELEASE_TYPES,
   ...['compiled', 'bytecode'].map((name) => `.cache/${name}`),
   ...['cache-folder', 'edition', 'file-error', 'root', 'shell-command', 'usage-error', 'version'].map(
     (name) => `grader/${name}.ts`,

@@ -17,18 +17,22 @@ export function writeCourse(folder: string, files: Readonly<Record<string, strin
   return join(folder, 'course.yml');
 }
 
-/** The source of a test that does nothing. `fields` replace those of its definition. */
-export function testSource(name: string, fields = '', part = 'lab1'): string {
-  return `import { gradedTest } from '#grader/catalogue/define-test';
-export const test = gradedTest('${part}', '${name}', {
-  title: 'A title', points: 1, references: '', docsAnchor: 'requests', async run() {}, ${fields}
+/**
+ * The source of a test of lab1.
+ * @param options the source of further options, which replace the default ones
+ * @param body the statements of the test, on line 3
+ */
+export function testSource(name: string, options = '', body = ''): string {
+  return `import { check, test } from 'typekv/lab';
+test('A title', { part: 'lab1', id: '${name}', seeds: 1, ${options} }, async (world) => {
+  ${body}
 });
 `;
 }
 
 /**
  * The example of `docs/course-file.md`: its course file, and its public test `lab1/large-value` with 5 points. The
- * hidden test `lab1/overwrite` has 7 points and a helper file, and uses the imports from before `typekv/lab`.
+ * hidden test `lab1/overwrite` has 7 points and a helper file.
  */
 export function sampleCourse(): Readonly<Record<string, string>> {
   const page = readFileSync(join(PROJECT_ROOT, 'docs', 'course-file.md'), 'utf8');
@@ -38,15 +42,14 @@ export function sampleCourse(): Readonly<Record<string, string>> {
     'course.yml': block('yaml'),
     'tests/large-value.ts': block('ts'),
     'tests/exam.ts': `// ${SECRET}
-import { answeredClient } from '#grader/suites/lab1/answered-client';
 import { rounds } from './${SECRET}';
 ${testSource(
   'overwrite',
-  `points: 7, async run(context) {
-    const client = await answeredClient(context, 'requests');
-    for (const value of rounds) await client.put('key', value);
-    await client.expectGet('key', rounds.at(-1));
-  }`,
+  'points: 7',
+  `const [store, client] = [world.standaloneStore(), world.client()];
+  for (const value of rounds) await client.call(store, 'put', { key: 'key', value });
+  const [found, expected] = [await client.call(store, 'get', { key: 'key' }), rounds.at(-1)];
+  check('Requests', { what: 'the value', expected, found, at: store });`,
 )}`,
     [`tests/${SECRET}.ts`]: `export const rounds = ['a', 'b']; export const unused = '${SECRET}';`,
   };

@@ -3,7 +3,6 @@ import { recordIn, showOperations, showPeer, stateValues, watchBatch } from '#gr
 import { showList } from '#grader/diagnosis/contracts/values';
 import { printBoth } from '#harness/checkers/difference';
 import type { WriteBatch } from '#kit/engine';
-import type { PeerRaft } from '#kit/store/store-peer';
 import { AdminCmdType } from '#kit/wire/raft-command';
 import type * as CompactLog from '#labs/lab2c/compact-log';
 
@@ -60,13 +59,10 @@ export const COMPACT_LOG: Contracts<typeof CompactLog> = {
         `The truncated index was ${truncatedIndex}, and the applied index is ${appliedIndex}.`,
     );
     let [inMemory, hasCompacted] = [truncatedIndex, false];
-    // `discardThrough` is the name of `compact` in earlier releases.
-    const raft = peer.raft as PeerRaft & { discardThrough: PeerRaft['compact'] };
-    for (const method of ['compact', 'discardThrough'] as const)
-      call.watch(raft, method, (_, index) => {
-        hasCompacted = true;
-        inMemory = Math.max(inMemory, index);
-      });
+    call.watch(peer.raft, 'compact', (_, index) => {
+      hasCompacted = true;
+      inMemory = Math.max(inMemory, index);
+    });
     const addedSince = watchBatch(call, batch);
     call.onReturn((response) => {
       const added = addedSince();

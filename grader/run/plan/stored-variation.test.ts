@@ -1,0 +1,26 @@
+import { currentVariation } from './stored-variation';
+
+test('the operations in an old replay file become steps, only for the tests that have steps today', () => {
+  const variation = { part: 2, settings: {}, operations: { '2.1': 0, '2.7': 0 } };
+  expect(currentVariation('lab2aa/election-rules', variation)).toEqual({
+    part: 2,
+    settings: {},
+    operations: {},
+    steps: { 'inputs 1': {}, 'inputs 2': { 0: 0, 6: 0 }, 'inputs 3': {} },
+  });
+  expect(currentVariation('lab2b/partitions', variation)).toEqual(variation);
+});
+
+test('no step runs if an old replay file has no operations, and all run if it does not list them', () => {
+  expect(currentVariation('lab2aa/election-rules', { operations: {} })).toEqual({
+    settings: {},
+    operations: {},
+    steps: { 'inputs 1': {}, 'inputs 2': {}, 'inputs 3': {} },
+  });
+  expect(currentVariation('lab2aa/election-rules', { part: 2 })).toEqual({ part: 2, settings: {} });
+});
+
+test('a current replay file, which has steps, is not converted', () => {
+  const variation = { settings: {}, operations: {}, steps: {} };
+  expect(currentVariation('lab2aa/election-rules', variation)).toEqual(variation);
+});
