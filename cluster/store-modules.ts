@@ -5,12 +5,11 @@ export interface StoreModules {
   '#cluster/changes/change-calls': typeof import('#cluster/changes/change-calls');
   '#cluster/client/region-requests': typeof import('#cluster/client/region-requests');
   '#cluster/client/transactions/garbage-collector': typeof import('#cluster/client/transactions/garbage-collector');
-  '#cluster/compatibility/announce-truncation': typeof import('#cluster/compatibility/announce-truncation');
-  '#cluster/compatibility/legacy-pre-vote': typeof import('#cluster/compatibility/legacy-pre-vote');
   '#cluster/members/membership': typeof import('#cluster/members/membership');
   '#cluster/production/admission': typeof import('#cluster/production/admission');
   '#cluster/production/assertions': typeof import('#cluster/production/assertions');
   '#cluster/production/early-messages': typeof import('#cluster/production/early-messages');
+  '#cluster/production/elections/answer-pre-votes': typeof import('#cluster/production/elections/answer-pre-votes');
   '#cluster/production/elections/fast-failover': typeof import('#cluster/production/elections/fast-failover');
   '#cluster/production/elections/leader-transfers': typeof import('#cluster/production/elections/leader-transfers');
   '#cluster/production/hibernation/store': typeof import('#cluster/production/hibernation/store');

@@ -96,7 +96,7 @@ let commands: CommandStream;
 async function start(): Promise<void> {
   store = await startLoopbackStore({ load: requireModule, coprocessor: sqlCoprocessor(SQL_PREFIX) });
   grpc = new TinyKvClient(store.address, credentials.createInsecure(), DIRECT_CONNECTION);
-  commands = new CommandStream({ client: grpc, target: store, transferredAt: 0 }, () => undefined);
+  commands = new CommandStream({ client: grpc, target: store, transferredAt: 0 });
 }
 
 async function stop(): Promise<void> {

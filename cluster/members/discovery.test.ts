@@ -13,18 +13,15 @@ const OF_OTHER_CLUSTER = 5;
 
 const addressesOf = (...ids: number[]) => new Map(ids.map((id) => [id, `host-${id}:1`]));
 const entriesOf = (ids: readonly number[]) => new StoreDirectory(addressesOf(...ids)).entries();
-const memberOf = (id: number) => ({ name: `store-${id}`, clientUrls: [`http://host-${id}:1`] });
 
 /** @param knows the stores that each running store knows. The client begins with store 1 */
-function clientOf(knows: Record<number, number[]>, options: Partial<DiscoveryOptions> = {}, isEarlierRelease = false) {
+function clientOf(knows: Record<number, number[]>, options: Partial<DiscoveryOptions> = {}) {
   const clock = new VirtualClock();
   const directory = new StoreDirectory(addressesOf(1));
   const call = async (storeId: number, method: string): Promise<object> => {
     const known = knows[storeId];
     if (known !== undefined && method === 'getMembers')
-      return GetMembersResponse.create(
-        isEarlierRelease ? { members: known.map(memberOf) } : { knownStores: { stores: entriesOf(known) } },
-      );
+      return GetMembersResponse.create({ knownStores: { stores: entriesOf(known) } });
     if (storeId === OF_OTHER_CLUSTER) throw new RequestRefused('this is another cluster');
     if (storeId !== SCHEDULER) throw new Unavailable('not the scheduler');
     return { id: 42, stores: [{ id: 1, address: 'host-1:1', state: StoreState.Tombstone }, ...entriesOf([9, 10])] };
@@ -34,8 +31,8 @@ function clientOf(knows: Record<number, number[]>, options: Partial<DiscoveryOpt
   return { discovery, directory, clock, allocate };
 }
 
-test.each([false, true])('stores that are not the scheduler lead a client to it (earlier release: %s)', async (old) => {
-  expect(await clientOf({ 1: [1, 4], 4: [4, 9], 9: [9] }, {}, old).allocate()).toBe(42);
+test('stores that are not the scheduler lead a client to it', async () => {
+  expect(await clientOf({ 1: [1, 4], 4: [4, 9], 9: [9] }).allocate()).toBe(42);
 });
 
 test('a client reads its seeds again when all stores that it knows are gone', async () => {

@@ -1,8 +1,7 @@
-import { StoreState } from '#kit/wire/meta';
 import type { GetAllStoresResponse, GetMembersResponse, Member } from '#kit/wire/scheduler';
 
 import { type Route, SchedulerSearch, type SchedulerSearchOptions, type SearchEnvironment } from './scheduler-search';
-import type { StoreDirectory, StoreEntry } from './store-directory';
+import type { StoreDirectory } from './store-directory';
 
 export interface DiscoveryOptions extends Omit<SchedulerSearchOptions, 'exhausted'> {
   readonly clusterId: number;
@@ -125,7 +124,7 @@ export class Discovery {
     const request = { header: { clusterId }, sender };
     const response = await this.tryCall<GetMembersResponse>({ storeId }, 'getMembers', request);
     if (response === undefined) return undefined;
-    this.directory.learn(storesIn(response));
+    this.directory.learn(response.knownStores?.stores ?? []);
     return response.leader && storeIdOf(response.leader);
   }
 
@@ -161,16 +160,6 @@ export class Discovery {
         .then(end, end);
     });
   }
-}
-
-/** The stores that a response names. A store of an earlier release names only the members of the scheduler's group. */
-export function storesIn({ members, knownStores }: GetMembersResponse): StoreEntry[] {
-  if (knownStores !== undefined) return knownStores.stores;
-  return members.flatMap((member) => {
-    const [id, url] = [storeIdOf(member), member.clientUrls[0]];
-    if (id === undefined || url === undefined) return [];
-    return [{ id, address: url.replace(/^\w+:\/\//, ''), state: StoreState.Up }];
-  });
 }
 
 function storeIdOf({ name }: Member): number | undefined {

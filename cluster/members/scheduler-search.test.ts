@@ -17,8 +17,6 @@ class Cluster {
   scheduler = 2;
   /** The links that lose all messages, such as `1-2`. The smaller id is first. */
   broken: string[] = [];
-  /** The stores of an earlier release, which ignore `forwardTo`. */
-  earlier: number[] = [];
   reconnections = 0;
   private readonly clock = new VirtualClock();
   private readonly stores = IDS.map((id) => this.discoveryOf(id));
@@ -53,7 +51,6 @@ class Cluster {
       if (storeId !== this.scheduler) throw new Unavailable('not the scheduler');
       return { stores: [] };
     };
-    if (this.earlier.includes(storeId)) return answer();
     const own = { [method]: answer } as unknown as SchedulerCalls;
     return this.stores[storeId - 1]!.search.withForwarding(own)[method as keyof SchedulerCalls](request as never);
   }
@@ -77,8 +74,8 @@ test('calls stay on a detour while the direct route is broken, and the store doe
   expect(cluster.reconnections).toBe(0);
 });
 
-test('the detour avoids stores that cannot reach the scheduler, and those of an earlier release', async () => {
-  const cluster = await clusterWith({ broken: ['1-2', '2-3'], earlier: [4] });
+test('the detour avoids stores that cannot reach the scheduler', async () => {
+  const cluster = await clusterWith({ broken: ['1-2', '2-3', '2-4'] });
   expect(await cluster.call()).toEqual(['1-5', '5-2']);
 });
 

@@ -2,7 +2,7 @@ import { bytesOf } from '#kit/bytes';
 import { DEFAULT_COLUMN_FAMILY } from '#kit/column-family';
 import type { Engine } from '#kit/engine';
 
-/** Beside the records of `SchedulerDisk`. An earlier release replicates this key, and never reads it. */
+/** Beside the records of `SchedulerDisk`. */
 const IDENTITY_KEY = Uint8Array.of(0x10);
 
 /**

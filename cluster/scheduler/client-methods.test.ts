@@ -102,7 +102,7 @@ test('ScatterRegion moves a peer to a store without the region, and GetOperator 
   );
 });
 
-test('a region neither moves nor splits while a store of it, maybe of an older release, is unregistered', async () => {
+test('a region neither moves nor splits while a store of it is unregistered', async () => {
   const { scheduler } = await startedCluster(2);
   const info = sampleInfo({ stores: [1, 2, 3, 4] });
   const split = () => scheduler.askSplit({ header: HEADER, region: info.region });

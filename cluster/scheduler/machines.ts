@@ -11,8 +11,9 @@ export const MACHINE_LABEL = 'host';
 export type MachineOf = (storeId: number) => string;
 
 /**
- * Assigns each store to a machine. A store of an earlier release has no label. It shares the machine of a store whose
- * address has the same host; if none of these has a label, the host names the machine.
+ * Assigns each store to a machine. A record that an earlier release has stored has no label until its store starts
+ * again. That store shares the machine of a store whose address has the same host; if none of these has a label, the
+ * host names the machine.
  */
 export function machinesOf(stores: readonly Store[]): MachineOf {
   const labelOf = ({ label }: Store) => (label?.key === MACHINE_LABEL ? label.value : undefined);

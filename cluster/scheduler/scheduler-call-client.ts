@@ -7,7 +7,7 @@ import type {
   SchedulerClient,
   SplitIds,
 } from '#kit/scheduler-client';
-import { type TimestampParts, composeTimestamp } from '#kit/timestamp';
+import { type TimestampParts } from '#kit/timestamp';
 import type { Peer, Region, Store } from '#kit/wire/meta';
 import { type GetRegionResponse, type ResponseHeader, SchedulerErrorType, type StoreStats } from '#kit/wire/scheduler';
 
@@ -54,16 +54,9 @@ export class SchedulerCallClient implements SchedulerClient {
     return this.timestamps.next();
   }
 
-  /**
-   * Makes all later timestamps greater than `after`, a timestamp of another cluster.
-   * @throws TypeKVError `InvalidArgument` if the scheduler cannot do that
-   */
+  /** Makes all later timestamps greater than `after`, a timestamp of another cluster. */
   async advanceTimestamps(after: bigint): Promise<void> {
-    if (composeTimestamp(await this.allocateTimestamps(1, { after })) > after) return;
-    throw new TypeKVError(
-      'InvalidArgument',
-      `the timestamp ${after} is ahead of the cluster, whose scheduler runs an earlier release: upgrade all stores`,
-    );
+    await this.allocateTimestamps(1, { after });
   }
 
   private async allocateTimestamps(count: number, fields: { readonly after?: bigint } = {}): Promise<TimestampParts> {

@@ -45,8 +45,8 @@ export class StoreTable {
   }
 
   /**
-   * The id of a store that has a peer of the region and has not registered, if there is one. Such a store may run an
-   * earlier release that cannot split or move regions, so the region must not be changed.
+   * The id of a store that has a peer of the region and has not registered, if there is one. The scheduler knows
+   * neither its machine nor its features, so the region must not be changed.
    */
   unregistered({ peers }: Region): number | undefined {
     return peers.find(({ storeId }) => !this.stores.has(storeId))?.storeId;

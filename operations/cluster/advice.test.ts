@@ -10,7 +10,7 @@ const GRADE = "npx typekv grade --solution 'my code'";
 function advice(code: Partial<ClusterFile>, leader: number | null, third: Partial<StoreStatus> = {}): string {
   const stores = [1, 2, 3].map((id): StoreStatus => {
     const up = { id, address: `a:${id}`, machine: 'a', process: id, answers: true, regions: 1, leaders: 0 };
-    return { ...up, state: 'up', ...(id === 3 && third) };
+    return { ...up, state: 'up', snapshotBytes: 0, ...(id === 3 && third) };
   });
   const region = { id: 1, startKey: '', endKey: '', stores: [1, 2, 3], pending: [], learners: [], joint: null };
   const status: ClusterStatus = {

@@ -84,7 +84,7 @@ function hintsAboutCode(status: ClusterStatus, record: ClusterFile, { verdict }:
   const hasLeaders = isCut || (isComplete(status.regions) && hasScheduler);
   const runsHere = status.stores.some(({ id, process }) => process !== null && record.addresses.has(id));
   if (!hasCrashed && !isStuck && (hasLeaders || verdict !== 'whole' || !runsHere)) return [];
-  // Earlier releases have not recorded whose code wrote the data, so a crash is reason enough to suspect them.
+  // The `cluster.json` of an earlier release does not say whose code wrote the data, so a crash is reason enough.
   const mayBeDamaged = hasCrashed || (record.ranOwnCode === true && !hasLeaders);
   return [...codeHint(record.solution), ...(mayBeDamaged ? [damageHint(status.directory)] : [])];
 }

@@ -10,6 +10,8 @@ function statusWith(region: Partial<RegionStatus>, changes: Record<number, Parti
     machine: null,
     process: 100 + id,
     state: 'up',
+    answers: changes[id]?.process !== null,
+    snapshotBytes: 0,
     regions: 1,
     leaders: 0,
     ...changes[id],

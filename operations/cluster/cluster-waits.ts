@@ -96,14 +96,12 @@ function progressOf({ stores, schedulerMembers }: ClusterStatus, regions: readon
 
 /** Names the stores that do not answer, with the causes; `undefined` if all answer. */
 async function silentStores({ directory, stores }: ClusterStatus, except?: number): Promise<string | undefined> {
-  // The supervisor of an earlier release does not report `answers`.
-  const silent = stores.filter(
-    ({ id, state, process, answers = process !== null }) => !answers && state !== 'tombstone' && id !== except,
-  );
+  const silent = stores.filter(({ id, state, answers }) => !answers && state !== 'tombstone' && id !== except);
   if (silent.length === 0) return undefined;
   const record = readClusterFile(directory);
   const causes = silent.map(async ({ id, address, process, problem, heardBy }) => {
     if (problem?.kind === 'displaced') return `store ${id} at ${address}: a store of another cluster answers there`;
+    if (problem !== undefined && record?.addresses.has(id) === false) return problem.message.replace(/\.$/, '');
     if (heardBy !== undefined) return `store ${id} runs, but cannot be reached from this machine at ${address}`;
     if (process !== null) return `store ${id} does not answer (process ${process})`;
     if (record === undefined || record.addresses.has(id)) return `store ${id} does not run`;

@@ -13,7 +13,7 @@ test.each([
   [[4], '1 region has a replica on a store that is down.'],
   [[2, 3], '2 regions have a replica on a store that is down.'],
 ])('with the stores %j down, the status counts the regions that have a replica there', (down: number[], line) => {
-  const store = { address: 'a:1', machine: 'a', process: 1, answers: true, regions: 1, leaders: 0 };
+  const store = { address: 'a:1', machine: 'a', process: 1, answers: true, snapshotBytes: 0, regions: 1, leaders: 0 };
   const region = { startKey: '', endKey: '', pending: [], learners: [], joint: null, leader: 1, term: 6, lag: [] };
   const status: ClusterStatus = {
     directory: 'data',

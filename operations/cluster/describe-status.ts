@@ -30,9 +30,9 @@ export function describeStatus(status: ClusterStatus): string[] {
   ];
 }
 
-/** The warnings about stalled replicas and about machines. The supervisor of an earlier release sends none. */
+/** The warnings about stalled replicas and about machines. */
 export function describeWarnings(status: ClusterStatus): string[] {
-  const warnings = [...describeStalled(status), ...((status as Partial<ClusterStatus>).warnings ?? [])];
+  const warnings = [...describeStalled(status), ...status.warnings];
   return warnings.length === 0 ? [] : ['', 'Warning:', ...warnings.map((warning) => `  ${warning}`)];
 }
 

@@ -32,6 +32,8 @@ function statusOf(leader: number, ...answers: (Answer | undefined)[]): ClusterSt
       schedulerPeer: { ...usual, ...member },
       schedulerVoters: ALL,
       ...(id === leader && { scheduler: { members: ALL, stores: [] } }),
+      tombstones: {},
+      schedulerTerm: 6,
       heard: ALL,
       receivesSnapshot: false,
       metrics: new MetricsCollector().collect(0, []),

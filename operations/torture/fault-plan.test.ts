@@ -1,6 +1,4 @@
-import { createHash } from 'node:crypto';
-
-import { FAULT_KINDS, type FaultKind, FaultPlan, LOSING_KINDS } from './fault-plan';
+import { FAULT_KINDS, type FaultKind, FaultPlan } from './fault-plan';
 
 const faults = (seed: number, kinds: readonly FaultKind[] = FAULT_KINDS, stores = 5) => {
   const plan = new FaultPlan({ seed, stores, kinds });
@@ -34,14 +32,5 @@ test('with every seed, the first round has every kind, and exchanges five stores
     const kinds = plan.round.map((_, number) => plan.fault(number).kind);
     expect(new Set(kinds)).toEqual(new Set(FAULT_KINDS));
     expect(kinds.reduce((sum, kind) => sum + (exchanged[kind] ?? 0), 0)).toBe(5);
-  }
-});
-
-test('a seed gives the faults that it gave in 0.9.0, with or without those that lose connections between them', () => {
-  const isReleased = (kind: FaultKind): boolean => !LOSING_KINDS.includes(kind);
-  for (const kinds of [FAULT_KINDS, FAULT_KINDS.filter(isReleased)]) {
-    const released = faults(1, kinds).filter(({ kind }) => isReleased(kind));
-    const hash = createHash('sha256').update(JSON.stringify(released.slice(0, 200)));
-    expect(hash.digest('hex').slice(0, 16)).toBe('c3f39e41e32cde66');
   }
 });

@@ -98,16 +98,6 @@ const DURATION = purpose('torture: duration of a fault');
 const CALM = purpose('torture: time after a fault');
 const JUMP = purpose('torture: jump of a clock');
 const KILL = purpose('torture: kill during another fault');
-const PLACE = purpose('torture: place of a fault that loses connections');
-
-/** The faults that lose connections have keys from here on, so that they share no draw with the others. */
-const FIRST_LOSING_KEY = 2 ** 30;
-
-interface PlannedFault {
-  readonly kind: FaultKind;
-  /** Identifies the draws of the fault. */
-  readonly key: number;
-}
 
 /**
  * The faults of a run, in their order. Each is a pure function of the options and its number. They come in rounds. A
@@ -127,48 +117,39 @@ export class FaultPlan {
   fault(number: number): Fault {
     const { choices } = this;
     const { length } = this.round;
-    const { kind, key } = this.shuffle(Math.floor(number / length))[number % length]!;
+    const kind = this.shuffle(Math.floor(number / length))[number % length]!;
     const { min, max } = durationRange(kind);
     return {
       kind,
-      stores: this.stores(key, this.size(kind, key)),
-      direction: (['both', 'both', 'from', 'to'] as const)[choices.choose(DIRECTION, 0, key, 4)]!,
-      lastsMs: chooseBetween(choices, DURATION, 0, key, min, max),
-      jumpMs: JUMPS_MS[choices.choose(JUMP, 0, key, JUMPS_MS.length)]!,
-      hasKill: choices.choose(KILL, 0, key, 2) === 1,
-      calmMs: chooseBetween(choices, CALM, 0, key, 100, 1_000),
+      stores: this.stores(number, this.size(kind, number)),
+      direction: (['both', 'both', 'from', 'to'] as const)[choices.choose(DIRECTION, 0, number, 4)]!,
+      lastsMs: chooseBetween(choices, DURATION, 0, number, min, max),
+      jumpMs: JUMPS_MS[choices.choose(JUMP, 0, number, JUMPS_MS.length)]!,
+      hasKill: choices.choose(KILL, 0, number, 2) === 1,
+      calmMs: chooseBetween(choices, CALM, 0, number, 100, 1_000),
     };
   }
 
-  /**
-   * The order of a round. A seed must keep giving the faults that it gave in releases without `LOSING_KINDS`, so the
-   * other kinds are shuffled alone, and these are inserted between them.
-   */
-  private shuffle(roundNumber: number): PlannedFault[] {
-    const { choices, round } = this;
-    const losing = round.filter((kind) => LOSING_KINDS.includes(kind));
-    const left = round.filter((kind) => !losing.includes(kind));
-    const order: PlannedFault[] = [];
-    for (let key = roundNumber * left.length; left.length > 0; key++)
-      order.push({ kind: left.splice(choices.choose(KIND, 0, key, left.length), 1)[0]!, key });
-    for (const [i, kind] of losing.entries()) {
-      const key = FIRST_LOSING_KEY + roundNumber * losing.length + i;
-      order.splice(choices.choose(PLACE, 0, key, order.length + 1), 0, { kind, key });
-    }
-    return order;
+  private shuffle(roundNumber: number): FaultKind[] {
+    const left = [...this.round];
+    const first = roundNumber * left.length;
+    return this.round.map((_, i) => left.splice(this.choices.choose(KIND, 0, first + i, left.length), 1)[0]!);
   }
 
-  private size(kind: FaultKind, key: number): number {
+  private size(kind: FaultKind, number: number): number {
     const { stores } = this.options;
     if (kind === 'all') return stores;
     if (kind === 'two') return Math.min(2, stores);
     const isPartition = kind === 'cut' || kind === 'blackhole';
-    return isPartition && stores > 3 ? 1 + this.choices.choose(SIZE, 0, key, 2) : 1;
+    return isPartition && stores > 3 ? 1 + this.choices.choose(SIZE, 0, number, 2) : 1;
   }
 
-  private stores(key: number, size: number): number[] {
+  private stores(number: number, size: number): number[] {
     const left = Array.from({ length: this.options.stores }, (_, i) => i + 1);
-    return Array.from({ length: size }, (_, i) => left.splice(this.choices.choose(STORE, i, key, left.length), 1)[0]!);
+    return Array.from(
+      { length: size },
+      (_, i) => left.splice(this.choices.choose(STORE, i, number, left.length), 1)[0]!,
+    );
   }
 }
 

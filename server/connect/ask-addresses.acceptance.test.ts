@@ -1,6 +1,6 @@
 /**
  * Goal: a client with several addresses works with one cluster, or with none. Method: real servers that name their
- * cluster and count what arrives. A server without an identity behaves as an earlier release does.
+ * cluster and count what arrives. A server without an identity checks no call.
  */
 import { once } from 'node:events';
 import { type AddressInfo, type Socket, connect as connectSocket, createServer } from 'node:net';
@@ -39,7 +39,7 @@ async function serve(identity: string | undefined, options: StoreOptions = {}) {
   const getMembers = async (): Promise<GetMembersResponse> =>
     GetMembersResponse.create({ knownStores: { stores: [{ id: 1, address: names ?? server.address }] } });
   const rawPut = async (): Promise<RawPutResponse> => {
-    written.push(identity ?? 'earlier release');
+    written.push(identity ?? 'no identity');
     return RawPutResponse.create();
   };
   const server = await startStoreServer({
@@ -77,8 +77,8 @@ async function paused(target: string): Promise<{ address: string; open: () => vo
 test.each([
   ['two clusters', A, B, true],
   ['a cluster and one without a scheduler', A, B, false],
-  ['a cluster and one of an earlier release', A, undefined, true],
-  ['two clusters of an earlier release', undefined, undefined, true],
+  ['a cluster and one without an identity', A, undefined, true],
+  ['two clusters without an identity', undefined, undefined, true],
 ])('the addresses of %s are refused by name, in any order', async (_, first, second, hasScheduler) => {
   const addresses = [(await serve(first)).address, (await serve(second, { hasScheduler })).address];
   for (const [left, right] of [addresses, [...addresses].reverse()])
@@ -111,9 +111,9 @@ test('an address of another cluster that answers late is never used, even if no 
 });
 
 test.each([
-  ['this release', B],
-  ['an earlier release', undefined],
-])('a cluster of %s that takes over the address gets no write', async (_, identity) => {
+  ['another cluster', B],
+  ['a server without an identity', undefined],
+])('%s that takes over the address gets no write', async (_, identity) => {
   const own = await serve(A);
   const client = new ClusterClient((await reachCluster({ directory: '', address: own.address }))!);
   cleanups.push(() => client.close());

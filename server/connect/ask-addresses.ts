@@ -1,5 +1,4 @@
 import { canBeSameCluster, ClusterIdentity, isIdentity, UPGRADED } from '#cluster/cluster-identity';
-import { storesIn } from '#cluster/members/discovery';
 import { HealthService } from '#cluster/services/gen/health';
 import { Unavailable } from '#kit/unavailable';
 import { GetMembersRequest, type GetMembersResponse } from '#kit/wire/scheduler';
@@ -105,7 +104,8 @@ async function ask(
     const problem = (members.reason as Error).message;
     return { address, identity: isNew ? cluster.current : undefined, stores: new Map(), problem };
   }
-  const known = storesIn(members.value as GetMembersResponse).filter((store) => store.address !== '');
+  const { knownStores } = members.value as GetMembersResponse;
+  const known = (knownStores?.stores ?? []).filter((store) => store.address !== '');
   return {
     address,
     identity: cluster.current,
@@ -117,7 +117,7 @@ async function ask(
 function disagree(left: AddressAnswer, right: AddressAnswer): boolean {
   if (!canBeSameCluster(left.identity!, right.identity!)) return true;
   if (isIdentity(left.identity) && isIdentity(right.identity)) return false;
-  // A store of an earlier release knows no identity. But two stores of one cluster name a store in common.
+  // One of them has not learned its identity yet. But two stores of one cluster name a store in common.
   const addresses = new Set(left.stores.values());
   const others = [...right.stores.values()];
   return addresses.size > 0 && others.length > 0 && !others.some((address) => addresses.has(address));

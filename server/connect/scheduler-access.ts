@@ -8,8 +8,8 @@ import { Unavailable } from '#kit/unavailable';
 import { TimestampWindow } from './timestamp-window';
 
 /**
- * The cluster id in the messages of the protocol. It is the same for all clusters, because clients of earlier releases
- * send it. `ClusterIdentity` tells clusters apart.
+ * The cluster id in the messages of the protocol. It is the same for all clusters, and hand-written clients rely on
+ * that. `ClusterIdentity` tells clusters apart.
  */
 export const CLUSTER_ID = 1;
 

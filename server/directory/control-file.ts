@@ -42,9 +42,8 @@ export function readControlFile(directory: string): ControlFile | undefined {
   try {
     const here = originOf(directory);
     const text = readFileSync(fileIn(directory), 'utf8');
-    // The supervisor of an earlier release records no origin.
-    const { port, token, origin = here } = JSON.parse(text) as Partial<ControlFile & { origin: Origin }>;
-    if (origin.inode !== here.inode && origin.path !== here.path) return undefined;
+    const { port, token, origin } = JSON.parse(text) as Partial<ControlFile & { origin: Origin }>;
+    if (origin?.inode !== here.inode && origin?.path !== here.path) return undefined;
     return typeof port === 'number' && typeof token === 'string' ? { port, token } : undefined;
   } catch {
     return undefined;

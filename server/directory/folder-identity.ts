@@ -1,6 +1,6 @@
 /**
  * Each folder of a store names its owner in `identity.json`. It is a file beside those of the engine, so that it can be
- * checked before the data are opened. Earlier releases ignore it.
+ * checked before the data are opened.
  */
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';

@@ -1,8 +1,9 @@
 /**
- * Goal: no kind of connection reaches a wrong store. Method: real servers with handlers that count what arrives. A
- * server or a caller without an identity behaves as an earlier release does.
+ * Goal: no kind of connection reaches a wrong store. Method: real servers with handlers that count what arrives.
  */
+import { credentials, Metadata } from '@grpc/grpc-js';
 import { ClusterIdentity, UPGRADED } from '#cluster/cluster-identity';
+import { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
 import { RaftMessage } from '#kit/wire/raft-server';
@@ -14,6 +15,7 @@ import { SCHEDULER_SERVICE } from './scheduler-service';
 import { INSPECT } from './serve/inspection-service';
 import { startStoreServer } from './serve/serve';
 import { SchedulerAccess } from '#server/connect/scheduler-access';
+import { OtherStores } from '#server/supervisor/other-stores';
 
 const [A, B] = ['a'.repeat(16), 'b'.repeat(16)];
 const OLD = `upgraded-${A}`;
@@ -40,10 +42,10 @@ async function serve(identity: string | undefined, storeId = 1): Promise<string>
   const server = await startStoreServer({
     listen: '127.0.0.1:0',
     ...(identity !== undefined && { identity: { cluster: new ClusterIdentity(identity), storeId } }),
-    inspect: count('inspect', {}),
+    inspect: count('inspect', { storeId }),
     handlers: {
       calls: { rawPut: count('put', RawPutResponse.create()) },
-      receive: () => void arrived.push('raft'),
+      receive: (messages) => void arrived.push(...messages.map(() => 'raft')),
       scheduler,
     },
   });
@@ -104,26 +106,60 @@ test('a client continues with its other stores if one address has a wrong store'
   expect(await connection.call(2, 'rawPut', PUT, MINUTE)).toMatchObject({ kind: 'answered' });
 });
 
-test('a new cluster serves clients of an earlier release, but does not mix with its stores', async () => {
-  const [address, released] = [await serve(A), await serve(undefined)];
+test.each([A, OLD])('cluster %s serves a client without an identity, but no such member', async (identity) => {
+  const address = await serve(identity);
   const heartbeat = SCHEDULER_SERVICE['storeHeartbeat']!;
-  await expect(askStore(address, undefined, heartbeat, StoreHeartbeatRequest.create())).rejects.toThrow(
-    'earlier release',
-  );
-  expect(await sendRaft(address, undefined)).toContain('earlier release');
-  await expect(connect([released], new ClusterIdentity(A)).reachesAny(MINUTE)).rejects.toThrow('earlier release');
+  const reason = 'must send the metadata typekv-cluster';
+  await expect(askStore(address, undefined, heartbeat, StoreHeartbeatRequest.create())).rejects.toThrow(reason);
+  expect(await sendRaft(address, undefined)).toContain(reason);
   const connection = connect([address]);
   await connection.reachesAny(MINUTE);
   await connection.call(1, 'rawPut', PUT, MINUTE);
   expect(arrived).toEqual(['put']);
 });
 
+test('a client does not use a server that names no cluster', async () => {
+  const connection = connect([await serve(undefined)], new ClusterIdentity(A));
+  await expect(connection.reachesAny(MINUTE)).rejects.toThrow('wrong store');
+});
+
+/** Sends one batch on a stream with exactly these headers. @returns the error of the stream, if any */
+async function sendBatch(address: string, headers: object, messages: RaftMessage[]): Promise<string | undefined> {
+  const client = new TinyKvClient(address, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
+  cleanups.push(() => client.close());
+  const metadata = Metadata.fromHttp2Headers({ ...headers });
+  return new Promise((resolve) => client.batchRaft(metadata, (error) => resolve(error?.details)).end({ messages }));
+}
+
 test.each([
-  [undefined, OLD],
-  [OLD, undefined],
+  ['0.1.0', {}],
+  ['0.2.0', { 'typekv-cluster': OLD }],
+  ['0.9.0', { 'typekv-cluster': OLD, 'typekv-frames': '1' }],
+])('the Raft messages of a store of %s are refused, with the cause and the step', async (_, headers) => {
+  const reason = await sendBatch(await serve(OLD), headers, [MESSAGE]);
+  expect(reason).toMatch(/older than TypeKV 0\.10\.0.*Stop all machines.*to 0\.10\.0 first/);
+  expect(arrived).toEqual([]);
+});
+
+test('the Raft messages of a store of 0.10.0 arrive, except for pre-votes that look like votes', async () => {
+  const headers = { 'typekv-cluster': A, 'typekv-frames': 'acks' };
+  const messages = [undefined, false, true].map((preVote) => ({ ...MESSAGE, preVote }));
+  expect(await sendBatch(await serve(A), headers, messages)).toBeUndefined();
+  expect(arrived).toEqual(['raft', 'raft']);
+});
+
+test('the status names a store that is too old, and does not use its answer', async () => {
+  const address = await serve(A);
+  const others = new OtherStores(new Map([[1, address]]), undefined);
+  expect(await others.inspect(1, new ClusterIdentity(A))).toBeUndefined();
+  const message = expect.stringContaining(`store 1 at ${address} is refused: a store older than TypeKV 0.10.0`);
+  expect(others.all()).toMatchObject([{ problem: { kind: 'blocked', message } }]);
+});
+
+test.each([
   [UPGRADED, OLD],
   [OLD, UPGRADED],
-])('during an upgrade, a store with the identity %s reaches one with %s', async (sender, receiver) => {
+])('while a cluster agrees on its identity, a store with %s reaches one with %s', async (sender, receiver) => {
   expect(await sendRaft(await serve(receiver), sender)).toBeUndefined();
   expect(arrived).toContain('raft');
 });

@@ -1,7 +1,7 @@
 /**
  * Applies the rules of `cluster/cluster-identity.ts` to gRPC. A caller names the cluster and the store that it wants in
  * the headers of a call, and a store names its cluster in the headers of the response. So a stream is checked once,
- * however many requests it carries. Earlier releases ignore these headers, and send none.
+ * however many requests it carries.
  */
 import {
   InterceptingCall,
@@ -12,6 +12,7 @@ import {
   status,
 } from '@grpc/grpc-js';
 import { callProblem, type ClusterIdentity, isIdentity, UPGRADED, type WantedStore } from '#cluster/cluster-identity';
+import { FRAMES_HEADER, WITH_ACKS } from './frames/frame-socket';
 
 const CLUSTER_HEADER = 'typekv-cluster';
 const STORE_HEADER = 'typekv-store';
@@ -22,9 +23,17 @@ export const WRONG_STORE = status.FAILED_PRECONDITION;
 /** Replaces `WRONG_STORE` if wrong stores answer at all addresses that the caller knows. It must give up. */
 export const WRONG_CLUSTER = status.PERMISSION_DENIED;
 
-/** The methods with which a store takes part in its cluster. A caller without an identity is an earlier release. */
+/** The cause and the remedy, if a store is too old to be a member. */
+export const OLD_STORE =
+  'a store older than TypeKV 0.10.0 cannot run beside this version. Stop all machines of the cluster and upgrade ' +
+  'them together, or upgrade each of them to 0.10.0 first';
+
+const RAFT_STREAMS = ['/tinykvpb.TinyKv/Raft', '/tinykvpb.TinyKv/BatchRaft'];
+
+/** The methods with which a store takes part in its cluster. The caller must name the cluster. */
 const METHODS_OF_MEMBERS = new Set([
-  ...['Raft', 'BatchRaft', 'Snapshot'].map((name) => `/tinykvpb.TinyKv/${name}`),
+  ...RAFT_STREAMS,
+  '/tinykvpb.TinyKv/Snapshot',
   ...['Bootstrap', 'PutStore', 'StoreHeartbeat', 'RegionHeartbeat', 'AskSplit'].map(
     (name) => `/schedulerpb.Scheduler/${name}`,
   ),
@@ -38,7 +47,8 @@ export interface StoreOfCluster {
 }
 
 /**
- * An interceptor for a store's server. It rejects calls that are meant for another cluster or another store.
+ * An interceptor for a store's server. It rejects calls that are meant for another cluster or another store, and the
+ * Raft messages of a store that is too old.
  * @param refused called for each rejected call, with the reason and the caller's address
  */
 export function requireIdentity(
@@ -48,7 +58,7 @@ export function requireIdentity(
   return ({ path }, call) => {
     const own = cluster.current ?? UPGRADED;
     const onReceiveMetadata = (metadata: Metadata, next: (metadata: Metadata) => void): void => {
-      const reason = callProblem(wantedIn(metadata, path), { cluster: own, storeId });
+      const reason = callProblem(wantedIn(metadata), { cluster: own, storeId }) ?? memberProblem(metadata, path);
       if (reason === undefined) return next(metadata);
       refused(reason, call.getPeer());
       call.sendStatus({ code: WRONG_STORE, details: reason, metadata: null });
@@ -75,7 +85,7 @@ export function expectIdentity(address: string, { cluster, storeId }: StoreOfClu
         if (storeId !== undefined) metadata.set(STORE_HEADER, String(storeId));
         next(metadata, {
           onReceiveMetadata(headers: Metadata) {
-            // A store of an earlier release serves every call, so only the caller can notice the mistake.
+            // lab1's single node names no cluster and serves every call, so only the caller can notice the mistake.
             problem = cluster.answered(clusterIn(headers) ?? UPGRADED, storeId);
             if (problem === undefined) listener.onReceiveMetadata(headers);
             else call.cancelWithStatus(WRONG_STORE, problem);
@@ -99,12 +109,19 @@ export function isWrongStore({ code }: { readonly code: status }): boolean {
   return code === WRONG_STORE || code === WRONG_CLUSTER;
 }
 
-function wantedIn(metadata: Metadata, path: string): WantedStore {
+function wantedIn(metadata: Metadata): WantedStore {
   const [storeId] = metadata.get(STORE_HEADER);
-  return {
-    cluster: clusterIn(metadata) ?? (METHODS_OF_MEMBERS.has(path) ? UPGRADED : undefined),
-    storeId: storeId === undefined ? undefined : Number(storeId),
-  };
+  return { cluster: clusterIn(metadata), storeId: storeId === undefined ? undefined : Number(storeId) };
+}
+
+/**
+ * Why the caller must not act as a member. Stores ask for frames with acknowledgements since version 0.10.0, so that
+ * header tells their age. Without its Raft messages, an older store is cut off as in a partition, which is safe.
+ */
+function memberProblem(metadata: Metadata, path: string): string | undefined {
+  if (RAFT_STREAMS.includes(path) && metadata.get(FRAMES_HEADER)[0] !== WITH_ACKS) return OLD_STORE;
+  if (!METHODS_OF_MEMBERS.has(path) || clusterIn(metadata) !== undefined) return undefined;
+  return `only stores call ${path}, and they must send the metadata ${CLUSTER_HEADER}`;
 }
 
 /** An invalid header matches no cluster. Its text is dropped, because it would reach logs and terminals. */

@@ -139,10 +139,11 @@ test('the responses of unary calls count for their connection until the calls ha
 
 test('a client does not send the requests that have expired while the store did not read', async () => {
   const lane = new FullLane();
-  const stream = new CommandStream(
-    { client: { makeBidiStreamRequest: () => lane }, target: {}, transferredAt: 0 } as never,
-    () => undefined,
-  );
+  const stream = new CommandStream({
+    client: { makeBidiStreamRequest: () => lane },
+    target: {},
+    transferredAt: 0,
+  } as never);
   for (let i = 0; i < 3; i++) await stream.send('rawPut', new Uint8Array(100), { timeoutMs: 5, maxMs: 5 });
   lane.drain();
   expect(lane.written).toHaveLength(1);

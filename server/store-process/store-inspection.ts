@@ -8,28 +8,30 @@ import type { EngineName } from '#server/leveldb/files/format-file';
 
 import type { StoreMetrics } from './store-metrics';
 
-/** The state of a store's process. Plain data: it is sent to the process that started the store. */
+/**
+ * The state of a store's process. Plain data: it is sent to the process that started the store. `cluster recover` also
+ * reads it from the disk of a stopped store, and leaves out what only a process knows.
+ */
 export interface StoreInspection {
   readonly peers: readonly PeerInspection[];
-  /** For each region that has removed the store's peer: its id, and its `confVer` then. Missing in earlier releases. */
-  readonly tombstones?: Readonly<Record<number, number>>;
+  /** For each region that has removed the store's peer: its id, and its `confVer` then. */
+  readonly tombstones: Readonly<Record<number, number>>;
   /** Present only if this store is currently the cluster's scheduler. */
   readonly scheduler?: SchedulerInspection;
   /** The latest term of the scheduler's group that the store knows. Missing if it is no member. */
   readonly schedulerTerm?: number | undefined;
-  /** The voters of that group, as the store knows them. Missing if it is no member, and in earlier releases. */
+  /** The voters of that group, as the store knows them. Missing if it is no member. */
   readonly schedulerVoters?: readonly number[] | undefined;
-  /** The store's peer of that group. Missing if it is no member, and in earlier releases. */
+  /** The store's peer of that group. Missing if it is no member. */
   readonly schedulerPeer?: PeerInspection | undefined;
-  /** The stores from which it has had a message in the last seconds. Missing in earlier releases. */
+  /** The stores from which it has had a message in the last seconds. */
   readonly heard?: readonly number[];
-  /** Whether a part of a snapshot has arrived lately. Missing in earlier releases. */
+  /** Whether a part of a snapshot has arrived lately. */
   readonly receivesSnapshot?: boolean;
   /** The bytes of snapshots that the process has received. They show that a large region still moves. */
   readonly snapshotBytes?: number;
-  /** Missing from a store of an earlier release. */
   readonly engine?: EngineName;
-  /** The stores that this store knows. Missing without a scheduler, and from a store of an earlier release. */
+  /** The stores that this store knows. Missing without a scheduler. */
   readonly stores?: readonly StoreRecord[];
   readonly metrics: StoreMetrics;
 }
@@ -51,11 +53,11 @@ export interface PeerInspection {
   /** The old and new voters, while the region is in a joint configuration. */
   readonly joint?: JointVoters;
   readonly leads: boolean;
-  /** The id of the leader's store; 0 if the peer knows no leader. Missing in earlier releases. */
+  /** The id of the leader's store; 0 if the peer knows no leader. */
   readonly leader?: number;
-  /** Whether the peer is awake, and has heard from no leader for ten seconds. Missing in earlier releases. */
+  /** Whether the peer is awake, and has heard from no leader for ten seconds. */
   readonly missesLeader?: boolean;
-  /** The ids of the stores whose peers are stalled: see `StallWatch`. Missing in earlier releases. */
+  /** The ids of the stores whose peers are stalled: see `StallWatch`. Missing: none. */
   readonly stalled?: readonly number[];
   /** The ids of the stores whose peers are still catching up. Only a leader knows them. */
   readonly pending: readonly number[];

@@ -24,7 +24,12 @@ function store(id: number, peers: readonly PeerInspection[], scheduler?: Schedul
     id,
     address: `127.0.0.1:${id}`,
     process: 100 + id,
-    inspection: { peers, ...(scheduler && { scheduler }), metrics: new MetricsCollector().collect(0, []) },
+    inspection: {
+      peers,
+      tombstones: {},
+      ...(scheduler && { scheduler, schedulerTerm: 5 }),
+      metrics: new MetricsCollector().collect(0, []),
+    },
   };
 }
 

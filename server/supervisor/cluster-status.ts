@@ -45,18 +45,18 @@ export interface StoreStatus {
   readonly process: number | null;
   /** `down`: its process does not run. `leaving`: its regions move to other stores. `tombstone`: it was removed. */
   readonly state: 'up' | 'down' | 'leaving' | 'tombstone';
-  /** Whether the store has answered. A paused store is `up`, and does not. Missing in earlier releases. */
-  readonly answers?: boolean;
+  /** Whether the store has answered. A paused store is `up`, and does not. */
+  readonly answers: boolean;
   /**
    * Present only if the store runs, but cannot be reached from this machine: the stores that have heard from it in the
    * last seconds. Such a store is not `down`.
    */
   readonly heardBy?: readonly number[] | undefined;
-  /** The bytes of snapshots that its process has received. Missing in earlier releases. */
-  readonly snapshotBytes?: number;
-  /** The engine of its data. Missing if the store has not answered, and in earlier releases. */
+  /** The bytes of snapshots that its process has received. */
+  readonly snapshotBytes: number;
+  /** The engine of its data. Missing if the store has not answered. */
   readonly engine?: EngineName | undefined;
-  /** Why the store does not run. Only its own machine knows that, unless the kind is `displaced`. */
+  /** Why the store does not run. Only its own machine knows that, unless it is `displaced` or too old. */
   readonly problem?: StoreProblem | undefined;
   /** The number of regions that have a replica on the store. */
   readonly regions: number;
@@ -68,7 +68,7 @@ export interface StoreProblem {
   /**
    * - `missing`: the folder with its regions is gone.
    * - `damaged`: one of its folders cannot be used.
-   * - `blocked`: the cause is known and has not harmed the data, such as a full disk or a syntax error.
+   * - `blocked`: the cause is known and has not harmed the data, such as a full disk, a syntax error or an old version.
    * - `crashed`: its code has thrown an error.
    * - `stuck`: its process has made no progress, or has ended without a reason.
    * - `displaced`: a store of another cluster answers at its address.
@@ -195,10 +195,9 @@ function schedulerGroupOf(known: readonly KnownStore[]): RegionStatus | undefine
 /** The store that claims to be the scheduler, unless it is silent, or another member knows a later term. */
 function schedulerOf(known: readonly KnownStore[]): KnownStore | undefined {
   const term = Math.max(...known.map(({ inspection }) => inspection?.schedulerTerm ?? 0));
-  // A store of an earlier release does not report its term.
   return known
     .filter(isAnswering)
-    .find(({ inspection }) => inspection!.scheduler !== undefined && (inspection!.schedulerTerm ?? term) === term);
+    .find(({ inspection }) => inspection!.scheduler !== undefined && inspection!.schedulerTerm === term);
 }
 
 /** The voters of the scheduler's group, according to the member with the latest term. */
@@ -258,7 +257,7 @@ function describeRegion(reported: readonly ReportedPeer[], known: readonly Known
   const stores = peer.stores.toSorted((left, right) => left - right);
   const departed = known
     .filter(
-      ({ id, inspection }) => peer.stores.includes(id) && (inspection?.tombstones?.[peer.regionId] ?? 0) > peer.confVer,
+      ({ id, inspection }) => peer.stores.includes(id) && (inspection?.tombstones[peer.regionId] ?? 0) > peer.confVer,
     )
     .map(({ id }) => id);
   const answering = leader !== undefined && isAnswering(leader.store) ? leader : undefined;

@@ -121,7 +121,12 @@ class Model {
       return { regionId: i, ...keys, version: 1, confVer: 1, term: 1, stores, leads: false, pending: [], lag: [] };
     });
     const schedulerVoters = this.scheduler?.includes(id) === true ? this.scheduler : undefined;
-    return { peers: peers.filter(({ stores }) => stores.includes(id)), schedulerVoters, metrics: METRICS };
+    return {
+      peers: peers.filter(({ stores }) => stores.includes(id)),
+      tombstones: {},
+      schedulerVoters,
+      metrics: METRICS,
+    };
   }
 
   /** Starts a machine, or asks for its status if it runs. Returns its advice. */

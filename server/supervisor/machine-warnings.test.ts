@@ -16,7 +16,13 @@ function statusOf(layout: string, { region = [1, 2, 3], members = [1, 2, 3], dow
   }));
   const epoch = { version: 1, confVer: 1, term: 1 };
   const peer = { regionId: 1, startKey: '', endKey: '', ...epoch, stores: region, leads: true, pending: [], lag: [] };
-  const inspection = { peers: [peer], scheduler: { stores, members }, metrics: new MetricsCollector().collect(0, []) };
+  const inspection = {
+    peers: [peer],
+    tombstones: {},
+    scheduler: { stores, members },
+    schedulerTerm: 1,
+    metrics: new MetricsCollector().collect(0, []),
+  };
   const known = stores.map(({ id, address }) => ({
     id,
     address,

@@ -1,4 +1,5 @@
 import { StoreDirectory } from '#cluster/members/store-directory';
+import { OLD_STORE } from '#server/grpc/check-identity';
 import { askStore, WrongStore } from '#server/grpc/client/ask-store';
 import { INSPECT } from '#server/grpc/serve/inspection-service';
 import type { Security } from '#server/grpc/security';
@@ -82,7 +83,7 @@ export class OtherStores {
     return isNews;
   }
 
-  /** Fetches the state of a store over gRPC; `undefined` if it does not answer, or a wrong store does. */
+  /** Fetches the state of a store over gRPC; `undefined` if it does not answer, or a wrong or too old store does. */
   async inspect(storeId: number, cluster: ClusterIdentity): Promise<StoreInspection | undefined> {
     const address = this.directory.get(storeId);
     if (address === undefined) return undefined;
@@ -94,6 +95,12 @@ export class OtherStores {
     }
     // A new store of this cluster can have the address of a lost one.
     const inspection = answer?.storeId === storeId ? answer : undefined;
+    // Stores report `heard` since version 0.10.0.
+    if (inspection !== undefined && inspection.heard === undefined) {
+      const message = `store ${storeId} at ${address} is refused: ${OLD_STORE}.`;
+      this.found.set(storeId, { process: undefined, problem: { kind: 'blocked', message } });
+      return undefined;
+    }
     this.found.set(storeId, { process: inspection?.process });
     return inspection;
   }

@@ -19,21 +19,16 @@ export function situationOf(status: ClusterStatus, record: Pick<ClusterFile, 'ad
 
 /** The voters of each region. All keys for which no store has shown a region count as one more region. */
 function regionVoters({ regions }: ClusterStatus, present: readonly StoreStatus[]): readonly Voters[] {
-  const silentIds = present.filter((store) => !hasAnswered(store)).map(({ id }) => id);
+  const silentIds = present.filter(({ answers }) => !answers).map(({ id }) => id);
   if (silentIds.length === 0 || coversAllKeys(regions)) return regions;
   // The missing keys can only be on the stores that have not answered.
   return [...regions, votersOn(silentIds)];
 }
 
-function hasAnswered(store: StoreStatus): boolean {
-  // The status of an earlier release lacks `answers`, so we assume that a running store has answered.
-  return store.answers ?? isRunning(store);
-}
-
 function schedulerVoters(status: ClusterStatus, present: readonly StoreStatus[]): Voters {
   if (status.schedulerVoters) return votersOn(status.schedulerVoters);
   if (status.schedulerMembers.length > 0) return votersOn(status.schedulerMembers);
-  // Stores of earlier releases name the scheduler's members only while they lead. Without a leader, all stores count.
+  // No member has answered, so any store may be one.
   return votersOn(present.map(({ id }) => id));
 }
 

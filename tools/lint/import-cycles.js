@@ -19,7 +19,6 @@ const ORDER = {
     'changes',
     'scheduler-group',
     'production',
-    'compatibility',
     'profiles',
     'assemble-policies',
     'assemble-store',

@@ -175,14 +175,6 @@ test('a store that starts with a log above the limit truncates it before it load
   expect(await cluster.data(2)).toEqual(['default/z=last']);
 });
 
-test('a follower without limits in bytes, as of an earlier release, is still told to compact its log', async () => {
-  const cluster = await started({ logEntriesThreshold: 8 });
-  cluster.configure(NO_LIMITS);
-  await cluster.restart(3);
-  for (let i = 0; i < 10; i++) await overwrite(cluster, 3).then(() => cluster.tick());
-  expect(await logBytes(cluster, 3)).toBeLessThan(15_000);
-});
-
 test('a store drops appends while too many entries wait for its disk, and gets them later', async () => {
   const cluster = await started({ logBytesLimit: 2_500 });
   const appends: RaftMessage[] = [];

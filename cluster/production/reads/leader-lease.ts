@@ -54,7 +54,7 @@ export class VotePromises {
       this.endsAt.set(envelope.regionId, now() + promiseMs);
       return send({ ...envelope, promises: true });
     }
-    if (!isOfElection(message) || envelope.preVote === true) return send(envelope);
+    if (!isOfElection(message)) return send(envelope);
     const leftMs = (this.endsAt.get(envelope.regionId) ?? this.firstEndsAt) - now();
     if (leftMs <= 0) return send(envelope);
     cover('a vote waited for the end of a promise');
@@ -125,7 +125,7 @@ export class LeaderLease {
     this.endsAt = beganAt + (this.environment.promiseMs * (1 - CLOCK_DRIFT_MAX)) / (1 + CLOCK_DRIFT_MAX);
   }
 
-  /** A store of an earlier release, or one without leases, answers a round but promises nothing. */
+  /** A store without leases answers a round but promises nothing. */
   received({ message, promises }: RaftMessage): void {
     if (message !== undefined && isAnswerToRound(message) && promises !== true) this.revoke();
   }

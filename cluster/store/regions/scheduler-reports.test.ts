@@ -1,10 +1,9 @@
 import { TypeKVError } from '#kit/errors';
 import type { SchedulerClient } from '#kit/scheduler-client';
 import { Unavailable } from '#kit/unavailable';
-import type { Store } from '#kit/wire/meta';
 import { MessageType } from '#kit/wire/raft';
 
-import { type ReportsEnvironment, SchedulerReports } from './scheduler-reports';
+import { SchedulerReports } from './scheduler-reports';
 import { storeConfigWithDefaults } from '#cluster/store/store-config';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
 import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
@@ -62,21 +61,4 @@ test('a store that the scheduler does not know any more registers again, and say
   }
   expect(calls.join(' ')).toBe('bootstrap put heartbeat heartbeat heartbeat bootstrap put heartbeat');
   expect(logged).toEqual(['store 1 is refused: store 1 has not registered']);
-});
-
-test('a store tells each new scheduler its machine, because an earlier release does not record it', async () => {
-  const registered: Store[] = [];
-  const scheduler = {
-    onRegionOrder: () => undefined,
-    bootstrap: async (store: Store) => registered.push(store) > 0,
-    sendStoreHeartbeat: async () => undefined,
-  } as unknown as SchedulerClient;
-  const config = storeConfigWithDefaults({ clusterId: 1, storeId: 1, regions: [], reportTicks: 1, machine: 'a' });
-  const reports = new SchedulerReports(config, { scheduler, regionCount: () => 0 } as ReportsEnvironment);
-  for (const hasRestarted of [false, false, true]) {
-    if (hasRestarted) reports.repeatAll();
-    reports.tick();
-    await Promise.resolve();
-  }
-  expect(registered.map(({ label }) => label?.value)).toEqual(['a', 'a']);
 });

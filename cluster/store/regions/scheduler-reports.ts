@@ -101,8 +101,6 @@ export class SchedulerReports {
   /** Makes all reports due, because the scheduler has forgotten the regions. */
   repeatAll(): void {
     this.reported = new WeakMap();
-    // The previous scheduler may have been of an earlier release, which does not record the label.
-    if (this.config.machine !== '') this.isRegistered = false;
   }
 
   /** The ticks since the peer's last report; `undefined` if it has not reported as the leader. */

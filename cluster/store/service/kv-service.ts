@@ -139,7 +139,7 @@ export class KvService {
   /**
    * Adds the region that now contains `key` to an `epochNotMatch` error, if this store has that region, as TinyKV does.
    * After a split, the error names only the half that refused the request, but the key may be in the other half.
-   * Clients without a scheduler, such as those of earlier releases, have no other way to find that half.
+   * Clients that do not ask the scheduler have no other way to find that half.
    */
   private withRegionOfKey(error: RegionError, key: Uint8Array): RegionError {
     const named = error.epochNotMatch?.currentRegions;

@@ -38,7 +38,7 @@ export interface RaftMessage {
   committed?:
     | CommittedEntry
     | undefined;
-  /** In a vote request and its response: the sender only asks whether it would get the vote. Nobody changes its term or gives its vote. False, as opposed to absent: the sender uses MsgPreVote instead. */
+  /** Only stores of 0.10.0 set it. If true, the message looks like a vote or a vote request, but is none, and must be dropped. */
   preVote?:
     | boolean
     | undefined;

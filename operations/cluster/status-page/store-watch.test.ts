@@ -3,7 +3,7 @@ import { MetricsCollector } from '#server/store-process/store-metrics';
 
 import { StoreWatch } from './store-watch';
 
-const INSPECTION: StoreInspection = { peers: [], metrics: new MetricsCollector().collect(0, []) };
+const INSPECTION: StoreInspection = { peers: [], tombstones: {}, metrics: new MetricsCollector().collect(0, []) };
 
 /** A cluster whose store 2 answers only while it is not paused. */
 class FakeCluster {

@@ -25,8 +25,6 @@ import { askStore } from '#server/grpc/client/ask-store';
 import { GrpcConnection } from '#server/grpc/client/grpc-connection';
 import { GrpcRawClient } from '#server/grpc/client/grpc-raw-client';
 import { SchedulerConnection } from '#server/grpc/client/scheduler-connection';
-import { FrameOffers } from '#server/grpc/frames/frame-offers';
-import { FRAMES_HEADER } from '#server/grpc/frames/frame-socket';
 import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
 import { GrpcTransport } from '#server/grpc/raft/grpc-transport';
 import type { Security } from '#server/grpc/security';
@@ -250,20 +248,6 @@ testAll('a connection outlives idleness, and a pause of 4 s', cases, async ([cal
   expect(await eventually(callers[caller])).toBe(true);
   expect(proxy.open).toEqual(open);
   expect(open.filter(({ isClosed }) => isClosed)).toEqual([]);
-});
-
-test('the frames to a store that promises no acknowledgements, as up to version 0.9.0, are kept', async () => {
-  const { offer } = FrameOffers.prototype;
-  const spy = jest.spyOn(FrameOffers.prototype, 'offer').mockImplementation(function (this: FrameOffers, call, serve) {
-    call.metadata.set(FRAMES_HEADER, '1');
-    offer.call(this, call, serve);
-  });
-  ends.push(() => spy.mockRestore());
-  const { proxy, callers } = await started();
-  await warmUp(callers.store, proxy);
-  const { open } = proxy;
-  await sleep(LONG_MS);
-  expect([await eventually(callers.store), open.filter(({ isClosed }) => isClosed)]).toEqual([true, []]);
 });
 
 test('a store that does not read, because too many requests wait, keeps its connection', async () => {

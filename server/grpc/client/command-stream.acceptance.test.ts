@@ -2,13 +2,11 @@
  * Goal: requests that share a stream do not disturb each other. Method: run a server with fake request handlers on a
  * real socket.
  */
-import { Server } from '@grpc/grpc-js';
 import { bytesOf } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
 import { RawGetRequest, RawGetResponse, RawPutResponse } from '#kit/wire/kvrpc';
-import { clientMethods, STORE_SERVICE } from '#server/grpc/client-methods';
 import { GrpcConnection } from './grpc-connection';
-import { type RunningServer, runServer } from '#server/grpc/serve/run-server';
+import type { RunningServer } from '#server/grpc/serve/run-server';
 import { startStoreServer } from '#server/grpc/serve/serve';
 import { withoutWaiting } from '#server/grpc/testing/without-waiting';
 
@@ -73,21 +71,6 @@ test('an answer of several megabytes arrives whole, between small ones', async (
   expect(answers.map((answer) => answer.kind === 'answered' && answer.response.value.length)).toEqual([
     1, 3_000_000, 1,
   ]);
-});
-
-test('a store of an earlier release, which has no such stream, gets each request alone', async () => {
-  const grpc = new Server();
-  const { commands: _, ...methods } = clientMethods({
-    rawPut,
-    rawGet: () => Promise.resolve(RawGetResponse.create({ notFound: true })),
-  });
-  const { commands: __, ...service } = STORE_SERVICE;
-  grpc.addService(service, methods as never);
-  server = await runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
-  await connect();
-  const answers = await Promise.all(['a', 'b'].map(get));
-  expect(answers).toMatchObject([{ response: { notFound: true } }, { response: { notFound: true } }]);
-  expect(await get('c')).toMatchObject({ response: { notFound: true } });
 });
 
 test('a store that stops answers the requests that it has', async () => {

@@ -68,11 +68,7 @@ export class CommandStream {
   /** Is due no later than the first deadline. A timer for each request would cost as much as encoding it. */
   private timeout: { readonly timer: NodeJS.Timeout; readonly at: number } | undefined;
 
-  /** @param isUnknown called if the store runs an earlier release, which does not implement this stream */
-  constructor(
-    private readonly connection: Pick<RelayedConnection, 'client' | 'target' | 'transferredAt'>,
-    isUnknown: () => void,
-  ) {
+  constructor(private readonly connection: Pick<RelayedConnection, 'client' | 'target' | 'transferredAt'>) {
     const { path, responseDeserialize } = TinyKvService.commands;
     this.call = connection.client.makeBidiStreamRequest<Uint8Array, AnswerBatch>(
       path,
@@ -83,10 +79,7 @@ export class CommandStream {
     );
     this.writer = new BatchWriter(this.call);
     this.call.on('data', (batch: AnswerBatch) => this.receive(batch));
-    this.call.on('error', (error: ServiceError) => {
-      if (error.code === status.UNIMPLEMENTED) isUnknown();
-      this.endAll(error);
-    });
+    this.call.on('error', (error: ServiceError) => this.endAll(error));
     // A store that stops ends both connections. The last answers may still be on their way as frames.
     this.call.on('end', () => (this.frames === undefined ? this.endAll(ENDED) : this.close()));
     this.move = moveToFrames(this.call, connection.target, (frames) => this.use(frames));
@@ -97,7 +90,7 @@ export class CommandStream {
    * the next one tries again.
    */
   async hasFrames(): Promise<boolean> {
-    // A store of a release without frames says nothing until it answers a request.
+    // An attempt that gets no answer is repeated without end, for example behind a proxy that knows only gRPC.
     this.awaitedMove ??= withTimeout(
       this.move.then(() => true),
       SILENCE_MS,
@@ -140,14 +133,13 @@ export class CommandStream {
       const command = { id, method, request, timeoutMs: Math.min(Math.ceil(waitMs), UINT32_MAX) };
       const batch = encodeMessage(CommandBatch, { commands: [command] });
       const { writer, frames } = this;
-      const confirmer = frames?.getsAcks === true ? frames : undefined;
       this.waiting.set(id, {
         resolve,
         sentAt,
         timeoutMs,
         maxMs,
         replicationMs: replicationMs(request),
-        confirmer,
+        confirmer: frames,
         batch,
         writer,
       });

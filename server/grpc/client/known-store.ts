@@ -31,8 +31,6 @@ export class KnownStore {
   readonly channel: StoreChannel;
   /** Large requests have their own stream, so that small ones do not wait behind them. */
   private streams: { small?: CommandStream; large?: CommandStream } = {};
-  /** Whether the store supports the `Commands` stream. A store of an earlier release accepts only unary calls. */
-  private takesCommands = true;
   /** The last connection on which the wanted store has answered. */
   private identified: RelayedConnection | undefined;
   private readonly identifying = new SingleFlight<RelayedConnection, CallError | undefined>();
@@ -53,7 +51,7 @@ export class KnownStore {
     });
   }
 
-  /** Sends a request: on a shared stream if possible, otherwise as a unary call. */
+  /** Sends a request: on a shared stream. A large one is a unary call if there are no frames. */
   async send(call: StoreCall): Promise<Outcome<object, CallError>> {
     this.channel.hold();
     try {
@@ -63,7 +61,6 @@ export class KnownStore {
         if ('error' in opened) return opened;
         connection = opened.response;
       }
-      if (!this.takesCommands) return await sendUnary(connection, call);
       if (!connection.isOpen) return { error: NOT_CONNECTED };
       const isLarge = call.request.length > MAX_BATCH_BYTES;
       const stream = this.streamOf(connection, isLarge ? 'large' : 'small');
@@ -78,7 +75,7 @@ export class KnownStore {
         timeoutMs: Math.min(call.timeoutMs, maxMs),
         maxMs,
       });
-      if ('error' in outcome) return this.takesCommands ? outcome : await sendUnary(connection, call);
+      if ('error' in outcome) return outcome;
       // Decoded from a copy, so that a value that the caller keeps does not keep the answers to other requests.
       return { response: STORE_METHODS[call.method].response.decode(copyBytes(outcome.response)) };
     } finally {
@@ -93,8 +90,8 @@ export class KnownStore {
   }
 
   /**
-   * Connects, and checks who answers. A store of an earlier release would execute a request that is for another
-   * cluster, so no request is sent until the store has named its cluster.
+   * Connects, and checks who answers. A server that checks no identity, such as lab1's single node, would execute a
+   * request that is for a cluster. So no request is sent until the store has named its cluster.
    */
   private async open(call: StoreCall): Promise<Outcome<RelayedConnection, CallError>> {
     const connection = await this.channel.connectWithin(Math.min(timeLeft(call).timeoutMs, CONNECT_TIMEOUT_MS));
@@ -112,7 +109,7 @@ export class KnownStore {
   private streamOf(connection: RelayedConnection, size: 'small' | 'large'): CommandStream {
     const stream = this.streams[size];
     if (stream !== undefined && !stream.isOver) return stream;
-    return (this.streams[size] = new CommandStream(connection, () => (this.takesCommands = false)));
+    return (this.streams[size] = new CommandStream(connection));
   }
 
   private closeStreams(): void {

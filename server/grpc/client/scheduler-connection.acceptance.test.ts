@@ -51,7 +51,7 @@ test('a store that joined later is asked when all the others are gone; a tombsto
   }
 });
 
-test('a store of an earlier release, which cannot be the scheduler, is passed over', async () => {
+test("a store without the scheduler's service is passed over", async () => {
   const grpc = new Server();
   const old = await runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
   const scheduler = await serve(async () => 7);

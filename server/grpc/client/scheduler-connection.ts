@@ -9,7 +9,6 @@ import type { RequestHeader } from '#kit/wire/scheduler';
 import type { FrameSocket } from '#server/grpc/frames/frame-socket';
 import { askingForFrames, moveToFrames } from '#server/grpc/frames/move-to-frames';
 import { NO_ANSWER, type RelayedConnection } from '#server/grpc/channel/relayed-connection';
-import { SILENCE_MS } from '#server/grpc/channel/silence-watch';
 import { StoreChannel } from '#server/grpc/channel/store-channel';
 import { SCHEDULER_SERVICE } from '#server/grpc/scheduler-service';
 import type { Security } from '#server/grpc/security';
@@ -232,9 +231,7 @@ class RequestStream {
    */
   private timeOut(): void {
     const oldest = this.waiting[0] ?? this.waitingForFrames[0];
-    // Without acknowledgements, a missing response is the only sign of a silent connection.
-    const limitMs = this.frames?.getsAcks === false ? SILENCE_MS : STUCK_MS;
-    if (oldest !== undefined && performance.now() - oldest.sentAt >= limitMs) this.end(NO_ANSWER);
+    if (oldest !== undefined && performance.now() - oldest.sentAt >= STUCK_MS) this.end(NO_ANSWER);
     else this.rejectAll(NO_ANSWER);
   }
 
@@ -245,10 +242,7 @@ class RequestStream {
   }
 }
 
-/**
- * Converts a gRPC error. Most statuses become `Unavailable`, so that another store is tried. That includes
- * UNIMPLEMENTED, from a store of an earlier release.
- */
+/** Converts a gRPC error. Most statuses become `Unavailable`, so that another store is tried. */
 function errorOf({ code, details }: ServiceError, address: string): Error {
   if (code === WRONG_CLUSTER) return new RequestRefused(details);
   if (code === status.UNAUTHENTICATED) return new RequestRefused(`the store at ${address} says that ${details}`);

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { Metadata } from '@grpc/grpc-js';
 
-import { bytesOf, EMPTY_BYTES } from '#kit/bytes';
+import { bytesOf } from '#kit/bytes';
 import { type Security, secureContextOf } from '#server/grpc/security';
 import { FRAMES_HEADER, FrameSocket, WITH_ACKS } from './frame-socket';
 
@@ -38,7 +38,7 @@ export class FrameOffers {
 
   /** Sends a ticket, if the caller has asked for one. */
   offer(call: ServedCall, serve: ServeFrames): void {
-    if (call.metadata.get(FRAMES_HEADER).length === 0) return;
+    if (call.metadata.get(FRAMES_HEADER)[0] !== WITH_ACKS) return;
     const ticket = randomBytes(16).toString('hex');
     this.offers.set(ticket, { call, serve });
     for (const event of ['cancelled', 'close']) call.once(event, () => this.offers.delete(ticket));
@@ -63,8 +63,8 @@ export class FrameOffers {
       this.offers.delete(ticket);
       const peer = offer.call.getPeer();
       this.used(socket, peer);
-      frames.sendsAcks = offer.call.metadata.get(FRAMES_HEADER)[0] === WITH_ACKS;
-      frames.write(frames.sendsAcks ? bytesOf(WITH_ACKS) : EMPTY_BYTES);
+      frames.sendsAcks = true;
+      frames.write(bytesOf(WITH_ACKS));
       const receive = offer.serve(frames);
       frames.receive = (payload) => {
         this.used(socket, peer);

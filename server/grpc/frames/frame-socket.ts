@@ -10,10 +10,7 @@ export const FRAMES_MARK = 0xf7;
 /** The header of a request that asks for a ticket, and of the response that has it. */
 export const FRAMES_HEADER = 'typekv-frames';
 
-/**
- * The value of that header with which a caller asks for acknowledgements, and the greeting with which a store promises
- * them. Up to version 0.9.0, callers send another value, and stores greet with an empty frame.
- */
+/** The value of that header in a request, and the greeting with which a store accepts a ticket. */
 export const WITH_ACKS = 'acks';
 
 /**
@@ -51,7 +48,7 @@ const COPIED_BYTES_MAX = 4_000;
 export class FrameSocket {
   /** Called with each message after the first frame. If it throws, the frame counts as bad. */
   receive: (payload: Buffer) => void = () => undefined;
-  /** The store's side: whether the caller has asked for acknowledgements. */
+  /** The store's side: set once the ticket is accepted, so that a stranger gets no answer. */
   sendsAcks = false;
   /** When a large frame has last made progress, in either direction, as a value of `performance.now()`. */
   transferredAt = -Infinity;
@@ -94,11 +91,6 @@ export class FrameSocket {
   /** Whether the connection has ended because nothing arrived on it. */
   get wasSilent(): boolean {
     return this.watch?.hasExpired === true;
-  }
-
-  /** The caller's side: whether the store sends acknowledgements. */
-  get getsAcks(): boolean {
-    return this.watch?.ping !== undefined;
   }
 
   ping(): void {

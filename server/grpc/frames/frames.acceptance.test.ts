@@ -2,7 +2,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Metadata } from '@grpc/grpc-js';
 
 import { bytesOf, textOf } from '#kit/bytes';
 import { RawGetRequest, RawGetResponse, RawPutResponse } from '#kit/wire/kvrpc';
@@ -15,7 +14,7 @@ import type { Security } from '#server/grpc/security';
 import { startStoreServer } from '#server/grpc/serve/serve';
 import { TestAuthority } from '#server/grpc/testing/certificates';
 import { FrameOffers } from './frame-offers';
-import { FRAMES_MARK, FrameSocket, WITH_ACKS } from './frame-socket';
+import { FRAMES_MARK, FrameSocket } from './frame-socket';
 
 const MINUTE = 60_000;
 const authority = new TestAuthority();
@@ -156,19 +155,6 @@ test('a used or invented ticket, or a long first frame, closes the connection wi
     await new Promise((resolve) => socket.on('close', resolve));
     expect(socket.bytesRead).toBe(0);
   }
-});
-
-test('a caller that has not asked for acknowledgements, as up to version 0.9.0, gets none', async () => {
-  const set = Metadata.prototype.set;
-  jest.spyOn(Metadata.prototype, 'set').mockImplementation(function (this: Metadata, key, value) {
-    set.call(this, key, value === WITH_ACKS ? '1' : value);
-  });
-  const { get } = await started();
-  const write = jest.spyOn(FrameSocket.prototype, 'write');
-  while (write.mock.calls.length < 4) await get('key');
-  await get('k'.repeat(900_000));
-  const sizes = write.mock.calls.map(([payload]) => payload.length);
-  expect(sizes.filter((size) => size <= WITH_ACKS.length)).toEqual([0]);
 });
 
 test('a bad frame closes its connection, and the store goes on', async () => {

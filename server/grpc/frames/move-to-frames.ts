@@ -9,9 +9,6 @@ import { SILENCE_MS, SilenceWatch } from '#server/grpc/channel/silence-watch';
 import { identityCheck, secureContextOf } from '#server/grpc/security';
 import { FRAMES_HEADER, FRAMES_MARK, FrameSocket, WITH_ACKS } from './frame-socket';
 
-/** If the store sends no acknowledgements, TCP keepalive keeps an idle connection in the tables of firewalls. */
-const KEEPALIVE_MS = 10_000;
-
 /** Adds the request for a ticket to the headers of a new stream. */
 export function askingForFrames(metadata = new Metadata()): Metadata {
   metadata.set(FRAMES_HEADER, WITH_ACKS);
@@ -32,7 +29,7 @@ export function moveToFrames(
   return new Promise((resolve) => {
     let attempt: Socket | undefined;
     const connect = (ticket: string): void => {
-      const socket = (attempt = dial(target.address).setKeepAlive(true, KEEPALIVE_MS));
+      const socket = (attempt = dial(target.address));
       const watch = new SilenceWatch(socket, SILENCE_MS);
       socket.once('close', () => (attempt === socket && watch.hasExpired ? connect(ticket) : resolve()));
       presentTicket({ socket, watch, ticket, target }, (frames) => {
@@ -64,10 +61,8 @@ interface Attempt {
 function presentTicket({ socket, watch, ticket, target }: Attempt, accepted: (frames: FrameSocket) => void): void {
   const { address, security } = target;
   const greet = (stream: Socket): void => {
-    const greeted = (greeting: Buffer): void => {
-      // A store that sends no acknowledgements is silent even if it is healthy.
-      if (greeting.toString('latin1') === WITH_ACKS) watch.ping = () => frames.ping();
-      else watch.stop();
+    const greeted = (): void => {
+      watch.ping = () => frames.ping();
       accepted(frames);
     };
     const frames = new FrameSocket(stream, greeted, watch);

@@ -116,7 +116,7 @@ export class StoreService {
     this.offers.offer(call, (frames) => {
       frames.on('close', endCall);
       call.once('cancelled', () => frames.destroy());
-      return (payload) => this.handlers.receive(BatchRaftMessage.decode(payload).messages);
+      return (payload) => this.receive(BatchRaftMessage.decode(payload).messages);
     });
   }
 
@@ -133,8 +133,13 @@ export class StoreService {
       if (answer) done(null, Done.create());
     });
     this.open.add(end);
-    call.on('data', (part: Part) => this.handlers.receive(messagesOf(part)));
+    call.on('data', (part: Part) => this.receive(messagesOf(part)));
     return end;
+  }
+
+  /** A store of 0.10.0 sends some pre-votes as votes with a flag. If they counted, a term could get two leaders. */
+  private receive(messages: readonly RaftMessage[]): void {
+    this.handlers.receive(messages.filter(({ preVote }) => preVote !== true));
   }
 
   private takeSnapshot(call: ServerReadableStream<SnapshotChunk, Done>, done: sendUnaryData<Done>): void {

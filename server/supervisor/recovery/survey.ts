@@ -113,7 +113,7 @@ const ATTEMPTS = 3;
 
 /**
  * Asks every store that the directories know, and the stores that those know.
- * @throws ClusterError if a store of this machine's directory answers
+ * @throws ClusterError if a store of this machine's directory answers, or a store that is too old
  */
 export async function askStores(sources: readonly RecordedSource[], members: Disks): Promise<KnownStore[]> {
   const { directory, record, cluster } = sources[0]!;
@@ -132,6 +132,9 @@ export async function askStores(sources: readonly RecordedSource[], members: Dis
     for (const [i, answer] of found.entries()) if (answer !== undefined) answers.set(asked[i]!, answer);
     stores.learn([...answers.values()], isPresent);
   }
+  // A store that is too old to be inspected still runs, so its cluster must not be recovered beside it.
+  const blocked = stores.all().find(({ problem }) => problem?.kind === 'blocked');
+  if (blocked !== undefined) throw new ClusterError(`${blocked.problem!.message} Nothing was changed.`);
   for (const [id, address] of record.addresses)
     if (answers.has(id))
       throw new ClusterError(
