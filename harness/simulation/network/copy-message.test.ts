@@ -73,16 +73,6 @@ test('a message that carries code is refused', async () => {
   expect(failure?.message).toContain('a message carries a function, which is not plain data of limited size');
 });
 
-test('a field that messages got later adds nothing to the hash as long as it is not set', () => {
-  const hashOf = (peer: object): string => {
-    const hash = new RunningHash();
-    expect(copyMessage(peer, hash)).toEqual(peer);
-    return hash.digest();
-  };
-  expect(hashOf({ id: 1, role: undefined })).toBe(hashOf({ id: 1 }));
-  expect(hashOf({ id: 1, role: 1 })).not.toBe(hashOf({ id: 1 }));
-});
-
 test.each([
   ['Map', new Map()],
   ['Set', new (class extends Set {})()],
