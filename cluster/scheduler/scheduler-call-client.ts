@@ -7,7 +7,7 @@ import type {
   SchedulerClient,
   SplitIds,
 } from '#kit/scheduler-client';
-import { type TimestampParts } from '#kit/timestamp';
+import type { TimestampParts } from '#kit/timestamp';
 import type { Peer, Region, Store } from '#kit/wire/meta';
 import { type GetRegionResponse, type ResponseHeader, SchedulerErrorType, type StoreStats } from '#kit/wire/scheduler';
 
