@@ -64,7 +64,7 @@ const inNode = {
   ...shared,
   runner: '<rootDir>/tools/jest/runner.js',
   // Only `--onlyChanged` and `--watch` read this, to find the tests of a file.
-  moduleNameMapper: { '^#(?:labs/|(?=lab))(.*)$': '<rootDir>/reference/$1' },
+  moduleNameMapper: { '^#labs/(.*)$': '<rootDir>/reference/$1' },
 };
 
 // Only jest's own runner implements these options.
@@ -94,7 +94,7 @@ const unit = {
     '/node_modules/',
     inRoot('labs/'),
     // It imports typekv/lab, so it needs the project of a student. See tests/cli/test-file.acceptance.test.ts.
-    inRoot('docs/examples/partition.test.ts'),
+    '/examples/partition\\.test\\.ts$',
     ...[...slow, graded].map(({ displayName }) => `\\.${displayName}\\.test\\.ts$`),
   ],
 };

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -7,25 +7,27 @@ import { TYPEKV_FOLDERS } from '#kit/parts';
 
 import { storeProgram } from './store-program';
 
-const FIRST_RELEASE = join(PROJECT_ROOT, 'tests/releases/fixtures/first');
+const home = mkdtempSync(join(tmpdir(), 'typekv-store-program-'));
+afterAll(() => rmSync(home, { recursive: true }));
+
+const UP_TO_LAB2 = join(home, 'up-to-lab2');
+for (const folder of ['lab1', 'lab2a', 'lab2b', 'lab2c'])
+  cpSync(join(PROJECT_ROOT, 'reference', folder), join(UP_TO_LAB2, folder), { recursive: true });
 
 test('a solution that ends with lab2 can run as a cluster: no later part is asked for', () => {
-  const { words } = storeProgram(FIRST_RELEASE);
+  const { words } = storeProgram(UP_TO_LAB2);
   expect(Object.keys(JSON.parse(words[0]!) as object)).toEqual(['lab1', 'lab2a', 'lab2b', 'lab2c']);
 });
 
 test('reads go through the log as long as a solution has no lab5b, or stubs in it', () => {
-  const found = ['reference', 'labs', FIRST_RELEASE].map((solution) => storeProgram(solution).readsWithoutLog);
+  const found = ['reference', 'labs', UP_TO_LAB2].map((solution) => storeProgram(solution).readsWithoutLog);
   expect(found).toEqual([true, false, false]);
 });
 
 test('logs are not compacted while lab2c has stubs, so a solution that ends with lab2b runs as a cluster', () => {
-  const found = ['reference', 'labs', FIRST_RELEASE].map((solution) => storeProgram(solution).compacts);
+  const found = ['reference', 'labs', UP_TO_LAB2].map((solution) => storeProgram(solution).compacts);
   expect(found).toEqual([true, false, true]);
 });
-
-const home = mkdtempSync(join(tmpdir(), 'typekv-store-program-'));
-afterAll(() => rmSync(home, { recursive: true }));
 
 test.each([
   ['lab2c', 'compacts'],

@@ -11,7 +11,7 @@ import { PROJECT_ROOT } from '#grader/root';
  * Files whose formatting is not checked: generated files, released files and solutions. The stubs have their own
  * line width.
  */
-const NOT_OURS_TO_FORMAT = /^(?:labs|tests\/(?:grader\/cheats|releases\/fixtures))\/|\/gen\//;
+const NOT_OURS_TO_FORMAT = /^(?:labs|tests\/(?:grader\/cheats|releases\/(?:fixtures|programs)))\/|\/gen\//;
 
 const read = (file: string): string => readFileSync(join(PROJECT_ROOT, file), 'utf8');
 
@@ -47,7 +47,8 @@ test('a folder has at most 25 source files, except for the graded suites', () =>
 });
 
 /** Tests have local classes, and all solutions of a part have the same ones. */
-const TESTS_AND_SOLUTIONS = /\.test\.ts$|^(?:labs|tests\/(?:grader|releases\/fixtures)|docs)\/|\/testing\/solutions\//;
+const TESTS_AND_SOLUTIONS =
+  /\.test\.ts$|^(?:labs|tests\/(?:grader|releases\/(?:fixtures|programs))|docs)\/|\/testing\/solutions\//;
 
 test('no two classes have the same name', () => {
   const names = CODE.filter((file) => !TESTS_AND_SOLUTIONS.test(file)).flatMap(

@@ -23,7 +23,7 @@ const FOR_CONTRIBUTORS = [
   'tools/stubs/README.md',
   'tools/site/README.md',
   'tests/README.md',
-  'releases/README.md',
+  'tools/release/README.md',
   'docs/contributor-commands.md',
   'SECURITY.md',
 ];

@@ -3,7 +3,7 @@
  *
  * Most files do not change between releases, so each content is stored only once, in the first release that had it. A
  * release lists its other files in `copies.json`, each with the stored file that has the same bytes:
- * `"lab1/raw-api.ts": "0.3.0/lab1/raw-api.ts"`. The folder of a release is therefore incomplete. Read it through this
+ * `"course/roster.csv": "0.4.0/course/roster.csv"`. The folder of a release is therefore incomplete. Read it through this
  * module. All paths in a release have slashes.
  */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -20,6 +20,11 @@ export class ReleasedFiles {
   /** The names of the releases, the oldest first. */
   releases(): string[] {
     return listNames(this.root).sort(compareReleases);
+  }
+
+  /** The releases that have this file or folder, the oldest first. */
+  releasesWith(path: string): string[] {
+    return this.releases().filter((release) => this.has(release, path));
   }
 
   /** The files that are stored, as paths below `root`. */
@@ -66,8 +71,7 @@ export class ReleasedFiles {
     const added = allFiles(source).filter((path) => !known.has(topName(path)));
     const storedByContent = new Map(this.stored().map((path) => [contentOf(join(this.root, path)), path]));
     const copies = this.copies(release);
-    // Begin at the top, so that `lab4a/mvcc.ts` is stored, and not a hand-in of the course with the same content.
-    for (const path of added.sort((left, right) => depth(left) - depth(right))) {
+    for (const path of added) {
       const content = contentOf(join(source, path));
       const stored = storedByContent.get(content);
       if (stored === undefined) {
@@ -102,10 +106,6 @@ function allFiles(folder: string): string[] {
 
 function topName(path: string): string {
   return path.split('/')[0]!;
-}
-
-function depth(path: string): number {
-  return path.split('/').length;
 }
 
 function contentOf(file: string): string {

@@ -97,7 +97,7 @@ describe('a new project', () => {
   });
 
   test('every module that a file of the package imports or loads is installed', () => {
-    const folders = /^(?:cli|cluster|grader|harness|kit|operations|releases|server|sql)\/.*\.[jt]s$/;
+    const folders = /^(?:cli|cluster|grader|harness|kit|operations|server|sql)\/.*\.[jt]s$/;
     const files = readdirSync(home, { recursive: true, encoding: 'utf8' }).filter((name) => folders.test(name));
     // Match only top-level `require` calls. Commands call `require` inside a function to load code that exists only in
     // a checkout, not in the package.

@@ -2,7 +2,7 @@
 import { makePool } from '#grader/run/make-pool';
 import { TYPEKV_PARTS } from '#kit/parts';
 
-import { ReferenceGrade, describeReference } from './reference-checks';
+import { describeReference } from './reference-checks';
 
 // The grade needs up to ten minutes of processor time, and shares the machine with other tests.
 jest.setTimeout(1_800_000);
@@ -12,7 +12,7 @@ const OPTIONAL_PARTS = TYPEKV_PARTS.filter(({ optional }) => optional === true);
 const pool = makePool(2);
 afterAll(() => pool.close());
 
-describeReference(new ReferenceGrade(OPTIONAL_PARTS, pool), {
+describeReference(OPTIONAL_PARTS, pool, {
   'lab5a/explored-pre-votes': [55_111, 43_988, 29_358],
   'lab5c/common-majorities': [1_383],
   'lab5c/explored-changes': [160_326, 32_351],

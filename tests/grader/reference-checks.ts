@@ -30,39 +30,24 @@ function gradeReference(plans: readonly PlannedTest[], pool: GradePool): Promise
   return runTests(pool, folders, plans, { course: EDITION, confirm: false });
 }
 
-/** A grade of the reference that several tests share. It runs when the first of them needs it. */
-export class ReferenceGrade {
-  readonly partNames: readonly string[];
-  readonly plans: readonly PlannedTest[];
-  private started: Promise<readonly TestRun[]> | undefined;
-
-  /** @param pool the caller closes it */
-  constructor(
-    parts: readonly Part[],
-    readonly pool: GradePool,
-  ) {
-    this.partNames = parts.map(({ name }) => name);
-    this.plans = select({ parts: this.partNames }, EDITION).tests;
-  }
-
-  runs(): Promise<readonly TestRun[]> {
-    this.started ??= gradeReference(this.plans, this.pool);
-    return this.started;
-  }
-}
-
 /**
+ * @param pool the caller closes it
  * @param states for each test that explores, the numbers of explored states. If one changes, then the exploration or
  *   the reference has changed
  */
-export function describeReference(grade: ReferenceGrade, states: Readonly<Record<string, readonly number[]>>): void {
-  const { partNames: names, plans: tests, pool } = grade;
+export function describeReference(
+  parts: readonly Part[],
+  pool: GradePool,
+  states: Readonly<Record<string, readonly number[]>>,
+): void {
+  const names = parts.map(({ name }) => name);
+  const { tests } = select({ parts: names }, EDITION);
   const ids = CATALOGUE.filter(({ part }) => names.includes(part)).map(({ id }) => id);
 
   let whole: readonly TestRun[] = [];
   describe('the reference', () => {
     beforeAll(async () => {
-      whole = await grade.runs();
+      whole = await gradeReference(tests, pool);
     });
 
     test('passes every graded test', () => {

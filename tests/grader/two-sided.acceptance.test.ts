@@ -18,7 +18,7 @@ import { COURSE_PARTS, PARTS, PART_FOLDERS, countedAs } from '#kit/parts';
 import { generateStubs } from '#tools/stubs/generate-stubs';
 
 import { productionFailure } from './production-oracle';
-import { ReferenceGrade, describeReference } from './reference-checks';
+import { describeReference } from './reference-checks';
 
 // A grade of the four labs needs several minutes of processor time, and shares the machine with other tests.
 jest.setTimeout(1_800_000);
@@ -64,9 +64,7 @@ test.each(PART_FOLDERS)(
   },
 );
 
-const referenceGrade = new ReferenceGrade(COURSE_PARTS, pool);
-
-describeReference(referenceGrade, {
+describeReference(COURSE_PARTS, pool, {
   'lab2aa/explored-elections': [130_432, 180_136],
   'lab2ab/explored-replication': [148_209, 113_815, 181_990],
   // The first four numbers are for runs without disturbances, the last four for runs with all of them. Each group has

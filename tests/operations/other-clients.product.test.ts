@@ -16,22 +16,28 @@ import { bytesOf } from '#kit/bytes';
 import { ClusterClient } from '#server/connect/cluster-client';
 import { freePorts } from '#server/supervisor/free-ports';
 import { LocalCluster } from '#server/supervisor/local-cluster';
+import { PROGRAMS } from '#tools/release/releases';
 
 /** Use Debian's Python, for which its packages are installed. Another Python may come first on the PATH. */
 const PYTHON = '/usr/bin/python3';
 const isInstalled = spawnSync(PYTHON, ['-c', 'import grpc, google.protobuf']).status === 0;
 const withGrpc = needing('gRPC for Python (Debian: python3-grpcio, python3-protobuf)', isInstalled);
 
-withGrpc.test('Python reads, writes, commits a transaction, and understands a split', run);
+withGrpc.test('Python reads, writes, commits a transaction, and understands a split', () =>
+  run(join(PROJECT_ROOT, 'docs')),
+);
 
-async function run(): Promise<void> {
+withGrpc.test('the example of the latest release does the same', () => run(PROGRAMS));
+
+/** @param folder contains the folder `examples` */
+async function run(folder: string): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'typekv-python-'));
   const program = storeProgram('reference');
   const cluster = new LocalCluster({ directory, basePort: await freePorts(3), regionMaxBytes: 200_000, program });
   let client: ClusterClient | undefined;
   try {
     await cluster.start();
-    const script = join(PROJECT_ROOT, 'docs', 'examples', 'other-client.py');
+    const script = join(folder, 'examples', 'other-client.py');
     const { stdout } = await promisify(execFile)(PYTHON, [script, cluster.addresses.get(1)!], { timeout: 100_000 });
     expect(stdout.trim().split('\n')).toEqual([
       'reflection and health',

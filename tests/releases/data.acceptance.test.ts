@@ -18,7 +18,6 @@ import { freePorts } from '#server/supervisor/free-ports';
 import { SqlClient } from '#sql/protocol/sql-client';
 import { callTypekv } from '#tests/cli/testing/call-typekv';
 import { CheckoutProgram } from '#tools/release/checkout-program';
-import { readNames, RELEASES } from '#tools/release/names';
 
 /** `key-3` and `key-8` were deleted, and `key-2` was put twice. */
 const RAW = [1, 2, 4, 5, 6, 7, 9].map((i) => [`key-${i}`, i === 2 ? 'changed' : `value-${i}`]);
@@ -41,8 +40,7 @@ async function entriesOf(data: Data): Promise<string[][]> {
   return entries;
 }
 
-describe.each(RELEASES)('release %s', (release) => {
-  const { commands } = readNames(release);
+describe.each(RELEASED_FILES.releasesWith('data'))('release %s', (release) => {
   const typekv = new CheckoutProgram(PROJECT_ROOT);
   const directory = mkdtempSync(join(tmpdir(), 'typekv-released-'));
   const inDirectory = ['--directory', directory];
@@ -74,7 +72,7 @@ describe.each(RELEASES)('release %s', (release) => {
   });
 
   // The first two releases had only raw keys, in one region.
-  if (!('typekv sql' in commands)) return;
+  if (release === 'first' || release === 'second') return;
 
   test('all regions and transactions are there', async () => {
     expect(await entriesOf(database)).toEqual(ACCOUNTS);

@@ -1,23 +1,21 @@
 /**
- * Goal: a lab that was written for a release still compiles. Method: look up the recorded signatures of `typekv/lab`
+ * Goal: a lab that was written for the latest release still compiles. Method: look up the recorded signatures of `typekv/lab`
  * and `typekv/kit/node`. To extend a signature, add an overload or an optional member, and keep the old one.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { RELEASED_FILES } from '#harness/testing/released-files';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { CURRENT_LAB_API, LAB_API_FILE, labApi } from '#tools/release/lab-api';
-import { missingNames, type Names, readJson, RELEASES } from '#tools/release/names';
-
-const RECORDED = RELEASES.filter((release) => RELEASED_FILES.has(release, LAB_API_FILE));
+import { missingNames, type Names, readJson } from '#tools/release/names';
+import { PROGRAMS } from '#tools/release/releases';
 
 let today: Names;
 beforeAll(() => void (today = labApi(PROJECT_ROOT)));
 
-test.each(RECORDED)('the API of labs has every signature of version %s', (release) => {
-  expect(missingNames(readJson(RELEASED_FILES.locate(release, LAB_API_FILE)), today)).toEqual([]);
+test('the API of labs has every signature of the latest release', () => {
+  expect(missingNames(readJson(PROGRAMS, LAB_API_FILE), today)).toEqual([]);
 });
 
 test('the API of labs has every signature in the record of this version', () => {

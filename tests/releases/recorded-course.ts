@@ -16,11 +16,11 @@ import { RELEASED_FILES } from '#harness/testing/released-files';
 import { treeFiles } from '#server/system/list-files';
 import type { ClassResults } from '#teach/class/results';
 import { CheckoutProgram } from '#tools/release/checkout-program';
-import { RELEASES, readJson } from '#tools/release/names';
+import { readJson } from '#tools/release/names';
 import { COURSE_COMMANDS, COURSE_FOLDER } from '#tools/release/sample-course';
 
 /** The releases that have recorded a course, the oldest first. */
-export const RECORDED: readonly string[] = RELEASES.filter((release) => RELEASED_FILES.has(release, COURSE_FOLDER));
+export const RECORDED: readonly string[] = RELEASED_FILES.releasesWith(COURSE_FOLDER);
 
 export function testRecordedCourse(release: string): void {
   const recorded = mkdtempSync(join(tmpdir(), 'typekv-recorded-'));

@@ -1,5 +1,5 @@
 /**
- * Goal: results have all fields that they had in a release, and its replay files still reproduce their failure.
+ * Goal: results have the fields of the latest release, and the replay files of all releases reproduce their failure.
  * Method: repeat the runs with which the releases were recorded.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -15,36 +15,29 @@ import type { GradeResults } from '#grader/run/results';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { CheckoutProgram } from '#tools/release/checkout-program';
 import { ExportedNames } from '#tools/release/exported-names';
-import { missingNames, type Names, readNames, RELEASES } from '#tools/release/names';
 import { resultModules } from '#tools/release/public-modules';
 import { sampleCluster, sampleGrades, writeFailingSolution } from '#tools/release/sample-runs';
 
+import { RELEASED_NAMES, lostNames } from './removed-names';
+
 const folder = mkdtempSync(join(tmpdir(), 'typekv-results-'));
 const typekv = new CheckoutProgram(PROJECT_ROOT);
-const types = new ExportedNames(PROJECT_ROOT, resultModules(PROJECT_ROOT));
-let today: Names;
 
-beforeAll(async () => {
-  const has = (): boolean => true;
-  today = { ...(await sampleGrades(typekv, has, folder)), ...(await sampleCluster(typekv, has, folder)) };
-  writeFailingSolution(PROJECT_ROOT, join(folder, 'failing'));
-});
-
+beforeAll(() => writeFailingSolution(PROJECT_ROOT, join(folder, 'failing')));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-describe.each(RELEASES)('release %s', (release) => {
+test('results have the fields of the latest release', async () => {
+  const today = { ...(await sampleGrades(typekv, folder)), ...(await sampleCluster(typekv, folder)) };
+  expect(lostNames(RELEASED_NAMES.results, today)).toEqual([]);
+});
+
+test('the types of results have the fields of the latest release, also the optional ones', () => {
+  const types = new ExportedNames(PROJECT_ROOT, resultModules(PROJECT_ROOT));
+  expect(lostNames(RELEASED_NAMES.resultTypes, types.keep(RELEASED_NAMES.resultTypes))).toEqual([]);
+});
+
+describe.each(RELEASED_FILES.releasesWith('replays'))('release %s', (release) => {
   const replays = RELEASED_FILES.list(release).filter((path) => path.startsWith('replays/'));
-
-  test('results have its fields', () => {
-    expect(missingNames(readNames(release).results, today)).toEqual([]);
-  });
-
-  test('the types of results have its fields, also the optional ones', () => {
-    const { resultTypes } = readNames(release);
-    const missing = missingNames(resultTypes, types.keep(resultTypes));
-    // `withReleasedFields` adds this field when it writes the results.
-    expect(missing.filter((path) => !path.endsWith('.failure .reading'))).toEqual([]);
-  });
 
   test.each(replays)('%s is read, and names a test that exists', (file) => {
     const [planned] = select({ parts: [], replay: RELEASED_FILES.locate(release, file) }, EDITION).tests;

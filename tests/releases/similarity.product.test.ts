@@ -1,8 +1,8 @@
 /**
  * Goal: a copy of a released reference is reported once, however much the reference has changed since, and honest work
- * is not. Method: compare each part of each release with the stored fingerprints, and with an unrelated reference.
+ * is not. Method: compare each part of an old and of the latest release with the stored fingerprints, and with an unrelated reference.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
@@ -15,10 +15,16 @@ import { readReleasedPrints } from '#teach/class/similarity/released-references'
 import { allPrints } from '#teach/class/similarity/weights';
 import { sampleClass } from '#teach/class/testing/sample-class';
 import { writeViews } from '#teach/class/write-views';
-import { RELEASES } from '#tools/release/names';
+import { RELEASED_SOLUTION, releaseCommits } from '#tools/release/releases';
+
+const RELEASES = [...releaseCommits().keys()];
+const SECOND = join(RELEASED_FILES.root, 'second');
+const SOLUTIONS = new Map([
+  ['second', SECOND],
+  [RELEASES.at(-1)!, RELEASED_SOLUTION],
+]);
 
 const home = makeTemporaryFolder('typekv-similarity-');
-for (const release of RELEASES) RELEASED_FILES.restore(release, join(home, release));
 afterAll(() => discardFiles(home));
 
 test('every release has fingerprints', () => {
@@ -26,13 +32,13 @@ test('every release has fingerprints', () => {
 });
 
 describe.each(EDITION.parts)('$name', ({ name, folder }) => {
-  const releases = RELEASES.filter((release) => RELEASED_FILES.has(release, folder));
-  const copies = new Map(releases.map((release) => [release, readCode(join(home, release), [name], EDITION)]));
+  const releases = [...SOLUTIONS.keys()].filter((release) => existsSync(join(SOLUTIONS.get(release)!, folder)));
+  const copies = new Map(releases.map((release) => [release, readCode(SOLUTIONS.get(release)!, [name], EDITION)]));
   const stubs = readCode(join(PROJECT_ROOT, 'labs'), [name], EDITION);
   const honest = readCode(join(PROJECT_ROOT, 'tests/grader/second-solution'), [name], EDITION);
   const released = readReleasedPrints([name]);
 
-  test('the stored fingerprints are still valid; if not, see "A release" in releases/README.md', () => {
+  test('the stored fingerprints are still valid; if not, see "A release" in tools/release/README.md', () => {
     for (const [release, code] of copies) {
       const current = allPrints(printsOf(code, new Set()));
       expect([...released.get(release)!].filter((print) => !current.has(print))).toEqual([]);
@@ -58,15 +64,15 @@ describe.each(EDITION.parts)('$name', ({ name, folder }) => {
 
 test('a copied solution of an own lab adds to the share of a released reference', () => {
   const ownReference = readCode(join(PROJECT_ROOT, 'tests/grader/second-solution'), ['lab4b'], EDITION);
-  const copy = new Map([...readCode(join(home, 'first'), ['lab2b'], EDITION), ...ownReference]);
+  const copy = new Map([...readCode(SECOND, ['lab2b'], EDITION), ...ownReference]);
   const code = { submissions: new Map([['ada', copy]]), given: new Map(), released: readReleasedPrints(['lab2b']) };
   expect(findSimilar({ ...code, ownReference })[0]!.share).toBeGreaterThan(findSimilar(code)[0]!.share);
 });
 
 test('the page of a class names the release that matches best', () => {
   const folder = join(home, 'class');
-  RELEASED_FILES.restore('first', join(folder, sampleClass.submissions[0]!.folder, 'labs/lab2b'), 'lab2b');
+  RELEASED_FILES.restore('second', join(folder, sampleClass.submissions[0]!.folder, 'labs/lab2b'), 'lab2b');
   const results = { ...sampleClass, options: { ...sampleClass.options, parts: ['lab2b'] } };
   writeViews(folder, results, { course: EDITION, stubs: new Map() });
-  expect(readFileSync(join(folder, 'similar.html'), 'utf8')).toContain('the reference solution of the first release');
+  expect(readFileSync(join(folder, 'similar.html'), 'utf8')).toContain('the reference solution of the second release');
 });

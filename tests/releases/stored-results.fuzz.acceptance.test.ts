@@ -29,10 +29,9 @@ import { examineesOf } from '#teach/exam/examinees';
 import { indexPage } from '#teach/exam/index-page';
 import { courseToGrade } from '#teach/own-tests/own-tests';
 import { DamagedFile } from '#teach/stored/stored-files';
-import { RELEASES } from '#tools/release/names';
 import { COURSE_FOLDER } from '#tools/release/sample-course';
 
-const RECORDED = RELEASES.filter((release) => RELEASED_FILES.has(release, COURSE_FOLDER));
+const RECORDED = RELEASED_FILES.releasesWith(COURSE_FOLDER);
 const home = makeTemporaryFolder('typekv-stored-');
 afterAll(() => removeFolder(home));
 const [grades, exam, course] = [join(home, 'grades'), join(home, 'exam'), join(home, 'course.yml')];

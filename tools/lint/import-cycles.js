@@ -56,7 +56,7 @@ const CORE = '^harness/(simulation/|scenario/[^/]+$|shrinking/|testing/primary-b
 
 /** The code of Raft, the store and SQL, and the hosts and checkers for it. */
 const DATABASE = [
-  '^(cluster|server|sql|reference|labs|releases)/',
+  '^(cluster|server|sql|reference|labs)/',
   '^kit/(changes|mvcc|raft|scheduler|sql|store|wire)/',
   '^harness/(scenario/[^/]+|checkers/(raft|snapshot-isolation|store))/',
 ];

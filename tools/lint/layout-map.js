@@ -17,7 +17,7 @@ const PART_FOLDERS = ['labs', 'reference'];
  */
 const UPPER = ['harness', 'grader', 'cli', 'operations', 'browser', 'teach', 'tools', 'tests'];
 
-const LOWER = ['kit', 'part', 'cluster', 'server', 'sql', 'releases'];
+const LOWER = ['kit', 'part', 'cluster', 'server', 'sql'];
 
 /**
  * The folders that each folder may import besides packages. `part` means every `#labs/…` name.
@@ -29,7 +29,6 @@ const MAY_IMPORT = {
   cluster: ['kit', 'part', 'cluster'],
   server: ['kit', 'part', 'cluster', 'server'],
   sql: ['kit', 'part', 'cluster', 'server', 'sql'],
-  releases: ['kit', 'releases'],
   ...Object.fromEntries(UPPER.map((folder, i) => [folder, [...LOWER, ...UPPER.slice(0, i + 1)]])),
 };
 

@@ -1,4 +1,4 @@
-/** Reads the names of the command line from its help, which has the same layout in every release. */
+/** Reads the names of the command line from its help. */
 import type { Names } from './names';
 
 /** Returns all that `typekv` prints for these words. */
@@ -8,8 +8,6 @@ export async function commandNames(print: Print): Promise<Names> {
   const help = await print('--help');
   const names: Record<string, string[]> = { typekv: optionNames(help) };
   for (const [command] of rows(help, 'Commands')) {
-    // `help grade` is an alias of `grade --help`: see `currentWords`.
-    if (command.startsWith('help')) continue;
     const name = firstWord(command);
     const commandHelp = await print(name, '--help');
     names[`typekv ${name}`] = [...(await operationNames(name, commandHelp, print)), ...optionNames(commandHelp)];

@@ -26,9 +26,11 @@ export class ExportedNames {
   private readonly checker: ts.TypeChecker;
   private readonly owners = new Map<string, ts.Type>();
 
-  /** @param declarations files that add declarations to the modules */
-  constructor(root: string, modules: readonly Module[], declarations: readonly string[] = []) {
-    this.program = compile(root, [...modules.map(({ file }) => file), ...declarations]);
+  constructor(root: string, modules: readonly Module[]) {
+    this.program = compile(
+      root,
+      modules.map(({ file }) => file),
+    );
     this.checker = this.program.getTypeChecker();
     for (const { name, file, only } of modules)
       for (const symbol of this.exportsIn(file))

@@ -5,8 +5,8 @@
  * text: one for each member, overload, or alternative of a union. So an addition keeps all names, and any other change
  * loses one.
  */
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 import ts from 'typescript';
 
@@ -27,10 +27,8 @@ const WRITTEN_BY_USERS = ['Expectation', 'FaultPeriod', 'Model', 'TestOptions', 
 
 const PRINTER = ts.createPrinter({ removeComments: true });
 
-/** Writes the record of the checkout in `root`, unless it is older than the API. */
+/** Writes the record of the checkout in `root`. */
 export function recordLabApi(root: string, file: string): void {
-  if (!existsSync(join(root, MODULES['typekv/lab']))) return;
-  mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, `${JSON.stringify(labApi(root), undefined, 2)}\n`);
 }
 

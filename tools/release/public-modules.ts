@@ -1,5 +1,5 @@
 /** The files of a checkout whose exports other people's programs rely on. */
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join, sep } from 'node:path';
 
 import { readJson } from './names';
@@ -20,24 +20,22 @@ export function publicModules(root: string): Module[] {
       .map((file) => `${folder}/${file.replaceAll(sep, '/').slice(0, -'.ts'.length)}`)
       .sort(),
   );
-  const { types } = readJson<{ types?: string }>(root, 'package.json');
-  const client = types?.replace(/^\.\/dist\/(.*)\.d\.ts$/, '$1.ts');
+  const { types } = readJson<{ types: string }>(root, 'package.json');
+  const client = types.replace(/^\.\/dist\/(.*)\.d\.ts$/, '$1.ts');
   return [
     ...[...paths, 'cluster/raft-node'].map((path) => ({ name: `#${path}`, file: join(root, `${path}.ts`) })),
-    ...(client === undefined ? [] : [{ name: 'typekv', file: join(root, client) }]),
+    { name: 'typekv', file: join(root, client) },
   ];
 }
 
-/** The types of results, and the files that have declared them in some release. */
-const RESULT_TYPES: Readonly<Record<string, readonly string[]>> = {
-  GradeResults: ['grader/run/results.ts'],
-  ClassResults: ['teach/class/results.ts', 'grader/class/results.ts'],
-  ClusterStatus: ['server/supervisor/cluster-status.ts', 'cluster/processes/cluster-status.ts'],
+/** The types of results, and their files. */
+const RESULT_TYPES: Readonly<Record<string, string>> = {
+  GradeResults: 'grader/run/results.ts',
+  ClassResults: 'teach/class/results.ts',
+  ClusterStatus: 'server/supervisor/cluster-status.ts',
 };
 
 /** The types of results. They also have the optional fields, which a sample of results may lack. */
 export function resultModules(root: string): Module[] {
-  return Object.entries(RESULT_TYPES)
-    .flatMap(([only, files]) => files.map((file) => ({ name: 'results', file: join(root, file), only })))
-    .filter(({ file }) => existsSync(file));
+  return Object.entries(RESULT_TYPES).map(([only, file]) => ({ name: 'results', file: join(root, file), only }));
 }

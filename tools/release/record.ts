@@ -1,11 +1,11 @@
 /**
- * `npm run record:release COMMIT` runs the TypeKV of that commit, and writes what it offers into
- * `tests/releases/fixtures/VERSION/`. A file or folder that is there already stays as it is.
+ * `npm run record:release RELEASE [KIND…]` runs the TypeKV of a release in the table of `README.md`. It replaces the
+ * recorded programs with this release's, and adds its stored data to the fixtures if their format is new, or if their
+ * kind is named.
  */
 import { execFileSync } from 'node:child_process';
 import {
   cpSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -20,89 +20,93 @@ import { basename, join } from 'node:path';
 
 import { commentHashes, RELEASED_COMMENTS_FILE } from '#cli/project/merge/merge-doc-comment';
 import { PROJECT_ROOT } from '#grader/root';
-import { RELEASED_FILES } from '#harness/testing/released-files';
+import { RELEASED_FILES, ReleasedFiles } from '#harness/testing/released-files';
 
 import { CheckoutProgram } from './checkout-program';
 import { commandNames } from './command-names';
+import { documentedNames, userDocs } from './documented-names';
 import { ExportedNames } from './exported-names';
 import { LAB_API_FILE, recordLabApi } from './lab-api';
-import { projectNames, readJson, recordNames, releaseCommits } from './names';
+import { NAMES_FILE, type Names, type ReleasedNames, formatNames, projectNames, readJson } from './names';
 import { publicModules, resultModules } from './public-modules';
 import { recordFingerprints } from './reference-fingerprints';
+import { PROGRAMS, releaseCommits, unpackCommit } from './releases';
 import { COURSE_FOLDER, recordCourse } from './sample-course';
-import { TRACES_FILE, sampleCluster, sampleGrades, sampleTraces } from './sample-runs';
-
-/** The module that lets Node load TypeScript. It has moved between releases. */
-const COMPILER_HOOKS = [
-  'harness/typescript/register.js',
-  'tools/typescript/register.js',
-  'node_modules/ts-node/register',
-];
-
-/** The files and exports that list the graded tests. */
-const TEST_LISTS = [
-  ['grader/catalogue/catalogue.ts', 'CATALOGUE'],
-  ['grader/suites/production/tests.ts', 'tests'],
-] as const;
+import { sampleCluster, sampleGrades } from './sample-runs';
+import { STORED_KINDS, kindsWithNewFormat } from './stored-formats';
 
 /** The tests and the README of the reference, and the lock files and text logs of a cluster. */
 const NOT_RECORDED = /\.test\.ts$|^(?:README\.md|LOCK|LOG(?:\.old)?|store-\d+\.log)$/;
 
-async function record(revision: string, folder: string): Promise<string> {
-  const commit = git('rev-parse', '--verify', `${revision}^{commit}`).toString().trim();
-  const root = join(folder, 'checkout');
-  const release = releaseName(commit);
-  checkOut(commit, root);
-  const typekv = new CheckoutProgram(root);
-  const commands = await commandNames(typekv.print);
-  const project = projectNames(root, testIds(root));
-  const exports = new ExportedNames(root, publicModules(root)).list();
-  const resultTypes = new ExportedNames(root, resultModules(root)).list();
-  const has = (command: string, name: string): boolean => commands[`typekv ${command}`]?.includes(name) ?? false;
-  const grades = await sampleGrades(typekv, has, folder);
-  const results = { ...grades, ...(await sampleCluster(typekv, has, folder)) };
-  const names = { commands, project, exports, resultTypes, results };
-  if (JSON.stringify(names).includes(basename(folder))) throw new Error('A name contains a path of this machine');
+/** The examples in `docs/examples/` that users run as they are. */
+const EXAMPLES = ['election.test.ts', 'other-client.py', 'partition.test.ts', 'raw-api.test.ts'];
 
-  const staged = join(folder, 'release');
-  const stage = (source: string, name: string): void =>
-    cpSync(source, join(staged, name), { recursive: true, filter: (file) => !NOT_RECORDED.test(basename(file)) });
-  stage(join(root, 'reference'), '.');
-  for (const name of ['data', 'export.jsonl']) if (existsSync(join(folder, name))) stage(join(folder, name), name);
-  for (const file of filesBelow(join(folder, 'reports')))
-    if (file.endsWith('.replay.json')) stage(file, join('replays', basename(file)));
-  const traces = await sampleTraces(typekv, 'reference', folder);
-  writeFileSync(join(staged, TRACES_FILE), `${JSON.stringify(traces, undefined, 2)}\n`);
-  if (has('lab', '--course')) await recordCourse(root, folder, join(staged, COURSE_FOLDER));
-  recordLabApi(root, join(staged, LAB_API_FILE));
-  const leak = filesBelow(staged).find((file) => readFileSync(file).includes(basename(folder)));
+/**
+ * @param folder a temporary folder
+ * @returns the kinds of stored data that were kept
+ */
+async function record(release: string, namedKinds: readonly string[], folder: string): Promise<string[]> {
+  const root = join(folder, 'checkout');
+  checkOut(releaseCommits().get(release)!, root);
+  const typekv = new CheckoutProgram(root);
+  const results = { ...(await sampleGrades(typekv, folder)), ...(await sampleCluster(typekv, folder)) };
+
+  const programs = join(folder, 'staged', 'programs');
+  stagePrograms(root, programs);
+  writeFileSync(join(programs, NAMES_FILE), formatNames(await namesOf(typekv, results)));
+  const stored = new ReleasedFiles(join(folder, 'staged', 'stored'));
+  const data = join(stored.root, release);
+  await stageStoredData(root, folder, data);
+  const leak = filesBelow(join(folder, 'staged')).find((file) => readFileSync(file).includes(basename(folder)));
   if (leak !== undefined) throw new Error(`${leak} contains a path of this machine: add it to NOT_RECORDED`);
 
-  RELEASED_FILES.add(release, staged);
-  recordNames(release, names);
-  recordFingerprints(new Map([...releaseCommits(), [release, commit]]), folder);
+  rmSync(PROGRAMS, { recursive: true, force: true });
+  cpSync(programs, PROGRAMS, { recursive: true });
+  const kinds = [...new Set([...kindsWithNewFormat(stored, RELEASED_FILES), ...namedKinds])];
+  const kept = kinds.flatMap((kind) => STORED_KINDS[kind]!);
+  for (const name of readdirSync(data)) if (!kept.includes(name)) rmSync(join(data, name), { recursive: true });
+  if (kinds.length > 0) RELEASED_FILES.add(release, data);
+  recordFingerprints(releaseCommits(), folder);
   addComments([...filesBelow(join(root, 'labs')), ...filesBelow(join(root, 'reference'))]);
-  return join(RELEASED_FILES.root, release);
+  return kinds;
 }
 
-/** The name of a commit in the table of releases. A new release is named after its version. */
-function releaseName(commit: string): string {
-  const commits = releaseCommits();
-  for (const [name, listed] of commits) if (commit.startsWith(listed)) return name;
-  const { version } = JSON.parse(git('show', `${commit}:package.json`).toString()) as { version: string };
-  if (commits.has(version))
-    throw new Error(`Version ${version} was released from ${commits.get(version)}. Set a new version in package.json.`);
-  return version;
+function stagePrograms(root: string, target: string): void {
+  copyRecorded(join(root, 'reference'), join(target, 'solution'));
+  copyRecorded(join(root, 'teach/labs/example'), join(target, 'example-lab'));
+  for (const name of EXAMPLES) cpSync(join(root, 'docs/examples', name), join(target, 'examples', name));
+  const page = readFileSync(join(root, 'docs/cluster.md'), 'utf8');
+  writeFileSync(join(target, 'examples/transfer.ts'), /^```ts\n([^]*?)^```/m.exec(page)![1]!);
+  recordLabApi(root, join(target, LAB_API_FILE));
 }
 
-function git(...words: string[]): Buffer {
-  return execFileSync('git', words, { cwd: PROJECT_ROOT, maxBuffer: Infinity });
+/** @param folder has what `sampleGrades` and `sampleCluster` have written */
+async function stageStoredData(root: string, folder: string, target: string): Promise<void> {
+  for (const name of STORED_KINDS['cluster']!) copyRecorded(join(folder, name), join(target, name));
+  for (const file of filesBelow(join(folder, 'reports')))
+    if (file.endsWith('.replay.json')) copyRecorded(file, join(target, 'replays', basename(file)));
+  await recordCourse(root, folder, join(target, COURSE_FOLDER));
+}
+
+function copyRecorded(source: string, target: string): void {
+  cpSync(source, target, { recursive: true, filter: (file) => !NOT_RECORDED.test(basename(file)) });
+}
+
+async function namesOf({ root, print }: CheckoutProgram, results: Names): Promise<ReleasedNames> {
+  const all = {
+    commands: await commandNames(print),
+    project: projectNames(root, testIds(root)),
+    exports: new ExportedNames(root, publicModules(root)).list(),
+    resultTypes: new ExportedNames(root, resultModules(root)).list(),
+    results,
+  };
+  return documentedNames(all, userDocs(root));
 }
 
 /** Unpacks a commit. It uses the packages of this checkout if they include its dependencies in the same versions. */
 function checkOut(commit: string, root: string): void {
   mkdirSync(root);
-  execFileSync('tar', ['-x', '-C', root], { input: git('archive', commit) });
+  unpackCommit(commit, root);
   type Package = Record<'dependencies' | 'devDependencies', Record<string, string>>;
   const ours = readJson<Package>(PROJECT_ROOT, 'package.json');
   const installed = { ...ours.dependencies, ...ours.devDependencies };
@@ -113,10 +117,11 @@ function checkOut(commit: string, root: string): void {
 }
 
 function testIds(root: string): string[] {
-  const hook = COMPILER_HOOKS.map((path) => join(root, path)).find((path) => existsSync(path))!;
-  const lists = TEST_LISTS.filter(([file]) => existsSync(join(root, file)));
-  const tests = lists.map(([file, name]) => `...require('./${file}').${name}`);
-  const script = `JSON.stringify([${tests.join(', ')}].map(({ id }) => id))`;
+  const script = `JSON.stringify([
+    ...require('./grader/catalogue/catalogue.ts').CATALOGUE,
+    ...require('./grader/suites/production/tests.ts').tests,
+  ].map(({ id }) => id))`;
+  const hook = join(root, 'harness/typescript/register.js');
   const ids = execFileSync(process.execPath, ['-r', hook, '-p', script], { cwd: root, encoding: 'utf8' });
   return JSON.parse(ids) as string[];
 }
@@ -135,14 +140,18 @@ function filesBelow(folder: string): string[] {
   return paths.filter((path) => statSync(path).isFile());
 }
 
-async function main([revision, ...others]: readonly string[]): Promise<void> {
-  if (revision === undefined || others.length > 0) {
-    console.error('Usage: npm run record:release COMMIT');
+async function main([release, ...kinds]: readonly string[]): Promise<void> {
+  const latest = [...releaseCommits().keys()].at(-1)!;
+  const known = Object.keys(STORED_KINDS);
+  if (release !== latest || !kinds.every((kind) => known.includes(kind))) {
+    console.error(`Usage: npm run record:release ${latest} ${known.map((kind) => `[${kind}]`).join(' ')}`);
+    console.error('To record a new release, first add it to the table in tools/release/README.md.');
     process.exit(2);
   }
   const folder = mkdtempSync(join(tmpdir(), 'typekv-release-'));
   try {
-    console.log(`Recorded ${await record(revision, folder)}.`);
+    const kept = await record(release, kinds, folder);
+    console.log(`Recorded the programs of ${release}. Stored data that were kept: ${kept.join(', ') || 'none'}.`);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

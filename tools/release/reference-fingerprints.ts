@@ -1,14 +1,14 @@
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
-import { PROJECT_ROOT } from '#grader/root';
-import { type Lists, formatReleaseLists } from '#releases/release-lists';
+import { type Lists, formatReleaseLists } from '#teach/class/similarity/release-lists';
 import { allFragments, printsOf } from '#teach/class/similarity/find-similar';
 import { GIVEN_FOLDERS, readCode, readFolders } from '#teach/class/similarity/read-code';
 import { FINGERPRINTS_FILE, FINGERPRINTS_RADIX } from '#teach/class/similarity/released-references';
 import { allPrints } from '#teach/class/similarity/weights';
+
+import { unpackCommit } from './releases';
 
 /**
  * Computes the fingerprints of all releases again, because they depend on today's parser and hash function.
@@ -20,8 +20,7 @@ export function recordFingerprints(commits: ReadonlyMap<string, string>, folder:
   const releases = new Map<string, Lists>();
   for (const [release, commit] of commits) {
     const root = mkdtempSync(join(folder, 'sources-'));
-    const input = execFileSync('git', ['archive', commit], { cwd: PROJECT_ROOT, maxBuffer: Infinity });
-    execFileSync('tar', ['-x', '-C', root], { input });
+    unpackCommit(commit, root);
     releases.set(release, referencePrints(root));
   }
   writeFileSync(FINGERPRINTS_FILE, formatReleaseLists(releases));

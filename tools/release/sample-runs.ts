@@ -1,6 +1,6 @@
 /**
- * Runs the commands that write results or data, with the same input in every release. A command that a release does not
- * have is omitted. The recorder runs this with a release, and a test with the current code.
+ * Runs the commands that write results or data, always with the same input. The recorder runs this with a release, and
+ * a test with the current code.
  */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,15 +8,11 @@ import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 
 import { EXIT } from '#cli/exit-codes';
-import type { GradeResults } from '#grader/run/results';
 import { freePorts } from '#server/supervisor/free-ports';
 import { SqlClient } from '#sql/protocol/sql-client';
 
 import type { CheckoutProgram } from './checkout-program';
 import { type Names, readJson } from './names';
-
-/** Whether a command of the release has an operation or an option. */
-export type HasName = (command: string, name: string) => boolean;
 
 const FAILING_TEST = 'acknowledged-survives-crash';
 
@@ -31,7 +27,7 @@ export function writeFailingSolution(root: string, solution: string): void {
  * Grades a failing solution in several ways. The replay file is in `folder/reports`.
  * @returns the fields of the results
  */
-export async function sampleGrades(typekv: CheckoutProgram, has: HasName, folder: string): Promise<Names> {
+export async function sampleGrades(typekv: CheckoutProgram, folder: string): Promise<Names> {
   const at = (name: string): string => join(folder, name);
   const solution = ['--solution', at('ada'), '--workers', '1'];
   writeFailingSolution(typekv.root, at('ada'));
@@ -39,85 +35,51 @@ export async function sampleGrades(typekv: CheckoutProgram, has: HasName, folder
   const test = ['--test', FAILING_TEST];
   await typekv.run(['grade', 'lab1', ...test, ...solution, ...formats, '--report', at('reports')], EXIT.failed);
   await typekv.run(['soak', '--part', 'lab1', ...solution, '--json', at('soak')], EXIT.failed);
-  await typekv.run(['zoo', 'lab1', '--quick', '--bug', 'delete-does-nothing', '--json', at('zoo')]);
-  const fields: Record<string, string[]> = {
+  await typekv.run(['class', at('ada'), '--parts', 'lab1', ...test, '--workers', '1', '--out', at('class')]);
+  return {
     'grade --json': jsonFields(readJson(at('json'))),
     'grade --gradescope': jsonFields(readJson(at('gradescope'))),
     'grade --junit': xmlFields(readFileSync(at('junit'), 'utf8')),
     'soak --json': jsonFields(readJson(at('soak'))),
-    'zoo --json': jsonFields(readJson(at('zoo'))),
+    'class.json': jsonFields(readJson(at('class/class.json'))),
+    'times.json': jsonFields(readJson(at('class/times.json'))),
+    'class.csv': parse(readFileSync(at('class/class.csv'), 'utf8'))[0]!,
   };
-  if (has('class', '--out')) {
-    await typekv.run(['class', at('ada'), '--parts', 'lab1', ...test, '--workers', '1', '--out', at('class')]);
-    fields['class.json'] = jsonFields(readJson(at('class/class.json')));
-    fields['times.json'] = jsonFields(readJson(at('class/times.json')));
-    fields['class.csv'] = parse(readFileSync(at('class/class.csv'), 'utf8'))[0]!;
-  }
-  return fields;
 }
-
-/** The file of a release that has the result of `sampleTraces`. Releases before version 0.4.0 have none. */
-export const TRACES_FILE = 'traces.json';
-
-/** This seed has the default settings, as a released replay file has. */
-export const TRACES_SEED = 4;
-
-/**
- * Grades a correct solution of the four labs with `TRACES_SEED`.
- * @returns the trace hash of each test, by its id
- */
-export async function sampleTraces(typekv: CheckoutProgram, solution: string, folder: string): Promise<Traces> {
-  const file = join(folder, 'traces');
-  const options = ['--solution', solution, '--seed', String(TRACES_SEED), '--no-type-check', '--json', file];
-  await typekv.run(['grade', 'lab1', 'lab2', 'lab3', 'lab4', ...options]);
-  const tests = readJson<GradeResults>(file).parts.flatMap((part) => part.tests);
-  return Object.fromEntries(tests.map(({ id, traceHash }) => [id, traceHash]));
-}
-
-export type Traces = Readonly<Record<string, string | null>>;
 
 /**
  * Fills a cluster in `folder/data` and stops it. Its export is `folder/export.jsonl`. A test in `tests/releases/`
  * expects exactly these data of every release.
  * @returns the fields of the results
  */
-export async function sampleCluster(typekv: CheckoutProgram, has: HasName, folder: string): Promise<Names> {
+export async function sampleCluster(typekv: CheckoutProgram, folder: string): Promise<Names> {
   const directory = ['--directory', join(folder, 'data')];
   const kv = (...words: string[]): Promise<string> => typekv.run(['kv', ...words, ...directory, '--timeout', '60']);
   const lines = async (...words: string[]): Promise<string[]> =>
     jsonFields((await typekv.run([...words, ...directory])).match(/.+/g)!.map((line): unknown => JSON.parse(line)));
   const basePort = await freePorts(4);
   const sqlPort = basePort + 3;
-  const fields: Record<string, string[]> = {};
   try {
-    const settings = ['--base-port', String(basePort), ...(has('cluster', '--region-size') ? SMALL_REGIONS : [])];
+    const settings = ['--base-port', String(basePort), '--region-size', '4KiB'];
     await typekv.start(['cluster', '--solution', 'reference', ...settings, ...directory], 'Up: store');
     for (const words of RAW_WRITES) await kv(...words);
-    if (has('kv', 'txn')) for (const operations of TRANSACTIONS) await kv('txn', ...operations);
-    if (has('sql', '--port')) {
-      await typekv.start(['sql', '--port', String(sqlPort), ...directory], 'Press Ctrl-C');
-      const client = await SqlClient.connect(sqlPort);
-      for (const statement of STATEMENTS) await client.query(statement);
-      client.close();
-    }
-    if (has('kv', 'export')) {
-      await kv('export', join(folder, 'export.jsonl'));
-      fields['kv export'] = await lines('kv', 'export', '--timeout', '60');
-    }
+    for (const operations of TRANSACTIONS) await kv('txn', ...operations);
+    await typekv.start(['sql', '--port', String(sqlPort), ...directory], 'Press Ctrl-C');
+    const client = await SqlClient.connect(sqlPort);
+    for (const statement of STATEMENTS) await client.query(statement);
+    client.close();
+    await kv('export', join(folder, 'export.jsonl'));
     const feed = ['changefeed', '--from', '0', '--once', '--resolved'];
-    if (has('changefeed', '--once')) fields['changefeed'] = await lines(...feed);
-    if (has('changefeed', '--table')) fields['changefeed --table'] = await lines(...feed, '--table', 'test.orders');
-    if (has('cluster', 'status')) {
-      const status = await typekv.run(['cluster', 'status', '--json', ...directory]);
-      fields['cluster status --json'] = jsonFields(JSON.parse(status));
-    }
+    return {
+      'kv export': await lines('kv', 'export', '--timeout', '60'),
+      changefeed: await lines(...feed),
+      'changefeed --table': await lines(...feed, '--table', 'test.orders'),
+      'cluster status --json': jsonFields(JSON.parse(await typekv.run(['cluster', 'status', '--json', ...directory]))),
+    };
   } finally {
     await typekv.stop();
   }
-  return fields;
 }
-
-const SMALL_REGIONS = ['--region-size', '4KiB'];
 
 const RAW_WRITES = [
   ...[1, 2, 3, 4, 5, 6, 7, 8, 9].map((i) => ['put', `key-${i}`, `value-${i}`]),
@@ -143,7 +105,7 @@ const STATEMENTS = [
 ];
 
 /** The paths of all fields, such as `parts.tests.id`. Arrays take no step. */
-function jsonFields(value: unknown): string[] {
+export function jsonFields(value: unknown): string[] {
   if (typeof value !== 'object' || value === null) return [];
   const paths = Array.isArray(value)
     ? value.flatMap(jsonFields)

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { parseReleaseLists } from '#releases/release-lists';
+import { parseReleaseLists } from '#teach/class/similarity/release-lists';
 
 /** `npm run record:release` writes it. The owner of a list names the parts with these fingerprints: `lab4b lab4c`. */
 export const FINGERPRINTS_FILE = join(PROJECT_ROOT, 'teach/class/similarity/released-fingerprints.json');

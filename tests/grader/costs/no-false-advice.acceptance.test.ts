@@ -11,10 +11,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import type { PartFolders } from '#grader/worker/task';
-import { RELEASED_FILES } from '#harness/testing/released-files';
-import { discardFiles, makeTemporaryFolder } from '#server/system/files';
-import { partsWithNewCode } from '#tests/releases/released-code';
-import { RELEASES } from '#tools/release/names';
+import { RELEASED_SOLUTION } from '#tools/release/releases';
 
 import { VARIATIONS, withVariations } from '../variations';
 import { measureOnly, measuredParts } from './advice-of';
@@ -62,25 +59,17 @@ async function expectOnlyTrueAdvice(solution: string, folders: PartFolders, part
   expect(found).toEqual(solution in TRUE_ADVICE ? [TRUE_ADVICE[solution]] : []);
 }
 
-const restored = makeTemporaryFolder('typekv-released-');
-afterAll(() => discardFiles(restored));
-
 const SOLUTIONS = [
-  ['reference', join(PROJECT_ROOT, 'reference')] as const,
-  ['second solution', join(PROJECT_ROOT, 'tests/grader/second-solution')] as const,
-  ...RELEASES.map(
-    (release) => [`release ${release}`, RELEASED_FILES.restore(release, join(restored, release))] as const,
-  ),
-].filter(([, folder]) => measuredParts(readdirSync(folder)).length > 0);
-
-/** Most parts of a release differ from those of an earlier solution only in comments. They are measured once. */
-const measuredCode = new Set<string>();
+  ['reference', join(PROJECT_ROOT, 'reference')],
+  ['second solution', join(PROJECT_ROOT, 'tests/grader/second-solution')],
+  ['released reference', RELEASED_SOLUTION],
+];
 
 test.each(SOLUTIONS)('the %s gets no false advice', (name, folder) => {
   const names = measuredParts(readdirSync(folder));
   const parts = EDITION.parts.filter((part) => names.includes(part.name));
   const folders = foldersFor(findSolution(folder, EDITION), parts, new Set());
-  return expectOnlyTrueAdvice(name, folders, partsWithNewCode(names, folders, measuredCode));
+  return expectOnlyTrueAdvice(name, folders, names);
 });
 
 /** The later folders whose workloads run the code of a folder. */
