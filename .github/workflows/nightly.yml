@@ -93,8 +93,6 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # One test takes the graded tests of earlier releases from their commits.
-          fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
