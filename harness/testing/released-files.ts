@@ -3,8 +3,8 @@
  *
  * Most files do not change between releases, so each content is stored only once, in the first release that had it. A
  * release lists its other files in `copies.json`, each with the stored file that has the same bytes:
- * `"course/roster.csv": "0.4.0/course/roster.csv"`. The folder of a release is therefore incomplete. Read it through this
- * module. All paths in a release have slashes.
+ * `"course/roster.csv": "0.4.0/course/roster.csv"`. The folder of a release is therefore incomplete. Read it through
+ * this module. All paths in a release have slashes.
  */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

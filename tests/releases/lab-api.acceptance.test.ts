@@ -1,6 +1,7 @@
 /**
- * Goal: a lab that was written for the latest release still compiles. Method: look up the recorded signatures of `typekv/lab`
- * and `typekv/kit/node`. To extend a signature, add an overload or an optional member, and keep the old one.
+ * Goal: a lab that was written for the latest release still compiles. Method: look up the recorded signatures of
+ * `typekv/lab` and `typekv/kit/node`. To extend a signature, add an overload or an optional member, and keep the old
+ * one.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
  * Goal: a copy of a released reference is reported once, however much the reference has changed since, and honest work
- * is not. Method: compare each part of an old and of the latest release with the stored fingerprints, and with an unrelated reference.
+ * is not. Method: compare each part of an old and of the latest release with the stored fingerprints, and with an
+ * unrelated reference.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -69,10 +70,11 @@ test('a copied solution of an own lab adds to the share of a released reference'
   expect(findSimilar({ ...code, ownReference })[0]!.share).toBeGreaterThan(findSimilar(code)[0]!.share);
 });
 
-test('the page of a class names the release that matches best', () => {
+test('the page of a class names the latest release that matches best', () => {
   const folder = join(home, 'class');
   RELEASED_FILES.restore('second', join(folder, sampleClass.submissions[0]!.folder, 'labs/lab2b'), 'lab2b');
   const results = { ...sampleClass, options: { ...sampleClass.options, parts: ['lab2b'] } };
   writeViews(folder, results, { course: EDITION, stubs: new Map() });
-  expect(readFileSync(join(folder, 'similar.html'), 'utf8')).toContain('the reference solution of the second release');
+  // The code of lab2b was the same from the second release up to this one.
+  expect(readFileSync(join(folder, 'similar.html'), 'utf8')).toContain('the reference solution of version 0.8.0');
 });
