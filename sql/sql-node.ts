@@ -3,7 +3,6 @@ import { KeyTurns } from '#cluster/client/transactions/key-turns';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 
 import { AutoIdAllocator } from './catalogue/auto-id-allocator';
-import { OWN_LEVEL } from './catalogue/later-features';
 import { SchemaNode, type SqlRuntime } from './catalogue/schema-node';
 import type { SchemaTimes } from './catalogue/schema-times';
 import { SchemaUpkeep } from './catalogue/schema-upkeep';
@@ -41,7 +40,7 @@ export class SqlNode {
   constructor({ client, runtime, times, now, log, limits = memoryLimits() }: SqlNodeOptions) {
     this.memory = new ServerMemory(limits);
     this.parsed = new BoundedCache(this.memory.recentTrees);
-    const node = new SchemaNode(client, runtime, times, productionPacing(runtime), OWN_LEVEL);
+    const node = new SchemaNode(client, runtime, times, productionPacing(runtime));
     const [upkeep, ids] = [new SchemaUpkeep(node, log), new AutoIdAllocator(client)];
     this.shared = {
       node,

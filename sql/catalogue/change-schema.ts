@@ -7,7 +7,7 @@ import type { Table } from '#kit/sql/table';
 import { nodesBehind } from '#labs/lab6b/nodes-behind';
 import type { Interruption } from '#sql/executor/interruption';
 
-import { SERVER_BEHIND, isAnyBehind, startTimeMs, readLeases, untilLoaded } from './leases';
+import { SERVER_BEHIND, checkServerLevels, isAnyBehind, startTimeMs, readLeases, untilLoaded } from './leases';
 import { withFormat } from './row-format';
 import { SCHEMA_KEY, encodeSchema, findTable, isSameValue } from './schema';
 import { type SchemaNode, readSchema } from './schema-node';
@@ -26,7 +26,7 @@ export interface ChangeOptions {
  * @param edit returns the new schema, without its version; the same object if nothing changes. It may be called several
  *   times
  * @throws what `edit` throws; SqlError ER_LOCK_WAIT_TIMEOUT if a node keeps an old definition for too long;
- *   ER_NOT_SUPPORTED_YET if a running server could not read the new schema
+ *   ER_NOT_SUPPORTED_YET if a running server is too old
  */
 export function changeSchema(
   node: SchemaNode,
@@ -73,8 +73,8 @@ export async function repeatUntil(
 }
 
 /**
- * @returns `false` if a node still uses an old definition of a changed table, if a probe was needed, or if a concurrent
- *   schema change committed first
+ * @returns `false` if a node still uses an old definition of a changed table, or if a concurrent schema change
+ *   committed first
  */
 async function attempt(
   node: SchemaNode,
@@ -92,16 +92,12 @@ async function attempt(
   const changed = old.tables.filter((table) => !isSameValue(table, tables.get(table.id)));
   const leases = await readLeases(transaction);
   const now = { nowMs: startTimeMs(transaction), commitMs: node.times.commitMs };
+  checkServerLevels(leases, now.nowMs);
   // For a node that is behind, the name of a new table may still mean a table that an earlier version has removed.
   const givesName = edited.tables.some(({ id, database, name }) => findTable(old, database, name)?.id !== id);
   const isNameUnsafe = givesName && isAnyBehind(leases, old.version, now.nowMs);
   if (isNameUnsafe || changed.some((table) => nodesBehind(table, leases, now).length > 0)) {
     transaction.rollback();
-    return false;
-  }
-  if (!(await node.earlierServers.canRead(transaction, old, edited))) {
-    transaction.rollback();
-    await node.earlierServers.probe(edited);
     return false;
   }
   if (write !== undefined) await write(transaction, edited);

@@ -2,7 +2,7 @@ import { sqlError } from '#kit/sql/errors';
 import type { Schema } from '#kit/sql/schema';
 import { formatOfRows } from '#sql/coprocessor/format-of-rows';
 
-import { hasUnknownMark } from './later-features';
+import { isOfLaterLevel } from './stored-schema';
 
 /**
  * The row format of the reference solution of lab6a, as `formatOfRows` returns it. A schema that names no format has
@@ -15,13 +15,13 @@ const FIRST_FORMAT =
 
 /**
  * Servers with different solutions of lab6a cannot read each other's rows.
- * @throws SqlError if the tables have rows in another format than that of this server
+ * @throws SqlError if the tables have rows in another format than that of this server, or if the schema is too new
  */
 export function checkFormat(schema: Schema): void {
   const { tables, rowFormat = FIRST_FORMAT } = schema;
-  if (tables.length === 0 || rowFormat === formatOfRows()) return;
-  if (hasUnknownMark(schema))
+  if (isOfLaterLevel(schema))
     throw sqlError('ER_UNKNOWN_ERROR', 'The schema has features of a later version of TypeKV. Upgrade this SQL server');
+  if (tables.length === 0 || rowFormat === formatOfRows()) return;
   throw sqlError(
     'ER_UNKNOWN_ERROR',
     'The tables of this cluster were created with another solution of lab6a, which writes rows in another format. ' +

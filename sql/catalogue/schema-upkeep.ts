@@ -4,7 +4,6 @@ import { Unavailable } from '#kit/unavailable';
 import { adoptJob } from '#labs/lab6b/index-jobs';
 import type { Interruption } from '#sql/executor/interruption';
 
-import { endOverdueProbe } from './earlier-servers';
 import { NodeHost } from './node-host';
 import { runJob } from './run-jobs';
 import type { SchemaNode } from './schema-node';
@@ -78,7 +77,6 @@ export class SchemaUpkeep {
         await this.node.refresh();
         if (this.node.current !== known) delayMs = pacing.refreshMsMin ?? times.refreshMs;
         known = this.node.current;
-        if ('probe' in known) await endOverdueProbe(this.node);
         if (runtime.now() < adoptAtMs) continue;
         adoptAtMs = runtime.now() + times.adoptMs;
         this.continueJobs().catch((error: Error) => this.logError(error));

@@ -4,7 +4,7 @@ import { catalogueKey } from '#kit/sql/keys';
 import type { Schema, SchemaJob, View } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 
-import { withFeatureMark, withoutFeatureMark } from './later-features';
+import { type StoredSchema, fromStoredSchema, toStoredSchema } from './stored-schema';
 
 export const SCHEMA_KEY = catalogueKey('schema');
 
@@ -16,13 +16,13 @@ export const INDEX_ID_MAX = 0x7fff;
 export const FIRST_SCHEMA: Schema = { version: 1, databases: [DEFAULT_DATABASE], tables: [], nextTableId: 1, jobs: [] };
 
 export function encodeSchema(schema: Schema): Uint8Array {
-  return bytesOf(JSON.stringify(withFeatureMark(schema)));
+  return bytesOf(JSON.stringify(toStoredSchema(schema)));
 }
 
 const decoder = new TextDecoder();
 
 export function decodeSchema(bytes: Uint8Array | undefined): Schema {
-  return bytes === undefined ? FIRST_SCHEMA : withoutFeatureMark(JSON.parse(decoder.decode(bytes)) as Schema);
+  return bytes === undefined ? FIRST_SCHEMA : fromStoredSchema(JSON.parse(decoder.decode(bytes)) as StoredSchema);
 }
 
 /** Names of tables and databases are case-insensitive. */

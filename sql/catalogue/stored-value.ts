@@ -223,13 +223,17 @@ function isChangedDefault(given: NotNull, stored: NotNull, { name, members }: Co
   return name === 'varchar' && typeof given === 'string' && given !== stored;
 }
 
-/** The value of a text in the schema: of `Column.default` or `Column.original`. */
+/**
+ * The value of a text in the schema: of `Column.default` or `Column.original`. A table of version 0.1.0 has the text as
+ * the user wrote it, and `SHOW CREATE TABLE` prints that text. So it stays in the schema, and only this function
+ * interprets it.
+ */
 export function decodeDefault(text: string, { name, type }: NamedType): Value {
-  // Earlier releases accepted a few texts that are errors now. Their tables must stay readable.
+  // Such a text need not be valid in strict mode.
   const place = { column: name, row: 1, warn: (): void => undefined };
   if (type.name === 'bit') return toStored(BigInt(text), INTEGER, type, place);
   if (kindOf(type) === 'binary') return toStored(encodeWithRawBytes(text), BINARY, type, place);
-  // Earlier releases rounded the fraction of a second, and stored the text as written. Old rows have that value.
+  // Such a text can have more digits of a second than its column. The stored rows have the rounded value.
   const date = kindOf(type) === 'datetime' ? parseDateTime(text) : undefined;
   if (date !== undefined) return formatDateTime(roundFraction(date, type.scale ?? 0), type.scale ?? 0);
   return toStored(text, TEXT, type, place);

@@ -1,14 +1,19 @@
 import { VirtualClock } from '#cluster/client/transactions/testing/virtual-clock';
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { transactionCalls } from '#cluster/transactions/transaction-service';
+import { bytesOf } from '#kit/bytes';
+import { catalogueKey } from '#kit/sql/keys';
 import { type Schema, withTable } from '#kit/sql/schema';
+import type { SchemaLease } from '#kit/sql/schema-lease';
 import { memoryOptions } from '#sql/memory/memory-options';
 import { SqlNode } from '#sql/sql-node';
 import { withIndex } from '#sql/table-definition/define-table';
 import { TestSession } from '#sql/testing/memory-sql';
 
 import { withBlock } from './blocked-tables';
+import { startTimeMs } from './leases';
 import { SCHEMA_KEY, decodeSchema } from './schema';
+import { SCHEMA_TIMES } from './schema-times';
 import { TableImport, belongsToTable } from './table-import';
 
 const ORDERS = [
@@ -47,6 +52,39 @@ function withTarget(check: (parts: Awaited<ReturnType<typeof setUp>>) => Promise
     return clock.run(setUp(clock).then((parts) => check(parts).finally(() => parts.node.stop())));
   };
 }
+
+test(
+  'an export of a later feature level is refused by name',
+  withTarget(async ({ schema, newImport }) => {
+    const later = newImport({ ...schema, rowFormat: 'features 4;' });
+    await expect(later.begin(false)).rejects.toThrow('later version of TypeKV');
+  }),
+);
+
+test(
+  'a server whose lease names no feature level keeps statements and imports from changing the schema, until it expires',
+  withTarget(async ({ clock, client, session, newImport }) => {
+    const begun = newImport();
+    await begun.begin(false);
+    const before = await client.getNewest(SCHEMA_KEY);
+    await client.run(async (transaction) => {
+      const expiresAtMs = startTimeMs(transaction) + SCHEMA_TIMES.leaseMs;
+      const lease: SchemaLease = { node: 'old', version: decodeSchema(before).version, older: {}, expiresAtMs };
+      transaction.put(catalogueKey('lease/old'), bytesOf(JSON.stringify(lease)));
+    });
+    const message = expect.stringContaining('a SQL server of TypeKV 0.3.0 or older is running');
+    for (const sql of ['CREATE VIEW v AS SELECT 1', 'ALTER TABLE own ADD v INT', 'LOCK TABLES own WRITE'])
+      await expect(session.run(sql)).rejects.toMatchObject({ code: 1235, message });
+    await expect(newImport().begin(false)).rejects.toMatchObject({ code: 'InvalidArgument', message });
+    await expect(begun.publish()).rejects.toMatchObject({ code: 'InvalidArgument', message });
+    await session.run('INSERT INTO own VALUES (2)');
+    expect(await client.getNewest(SCHEMA_KEY)).toEqual(before);
+
+    await clock.sleep(SCHEMA_TIMES.leaseMs + 1);
+    await session.run('ALTER TABLE own ADD v INT DEFAULT 7');
+    expect(await session.run('SELECT * FROM own')).toBe('1 7, 2 7');
+  }),
+);
 
 test(
   'an import that stops and continues gives a running server rows, indexes and counters, beside its own tables',

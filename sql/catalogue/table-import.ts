@@ -1,4 +1,3 @@
-import { Backoff } from '#cluster/client/backoff';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import { concatBytes, equalBytes } from '#kit/bytes';
 import { decodeUint64, encodeUint64 } from '#kit/codec/uint64';
@@ -9,9 +8,9 @@ import { catalogueKey, tablePrefix } from '#kit/sql/keys';
 import type { Schema, SchemaJob } from '#kit/sql/schema';
 
 import { counterKey } from './auto-id-allocator';
-import { EarlierServers } from './earlier-servers';
-import { type CatalogueAccess, isAnyBehind, startTimeMs, readLeases, untilLoaded } from './leases';
+import { type CatalogueAccess, checkServerLevels, isAnyBehind, startTimeMs, readLeases, untilLoaded } from './leases';
 import { SCHEMA_KEY, decodeSchema, encodeSchema, findTable, findView, isSameName } from './schema';
+import { isOfLaterLevel } from './stored-schema';
 
 const TABLE_PREFIX = tablePrefix({ id: 0 });
 
@@ -53,7 +52,6 @@ export class TableImport {
   private readonly offsetKey: Uint8Array;
   /** What is added to the id of each table. */
   private offset = 0;
-  private readonly earlierServers: EarlierServers;
 
   /** @param name identifies the snapshot */
   constructor(
@@ -62,7 +60,6 @@ export class TableImport {
     name: string,
   ) {
     this.offsetKey = importKey(name);
-    this.earlierServers = new EarlierServers(access);
   }
 
   /**
@@ -70,10 +67,9 @@ export class TableImport {
    * @param isResumed whether the caller will leave out entries that an earlier import has written
    */
   async begin(isResumed: boolean): Promise<void> {
-    await this.untilReadable().catch(throwAsRefusal);
     this.offset = await this.access.client.run(async (transaction) => {
       const schema = decodeSchema(await transaction.get(SCHEMA_KEY));
-      this.checkFits(schema);
+      await this.checkFits(transaction, schema);
       const reserved = await this.storedOffset(transaction);
       if (reserved !== undefined) return reserved;
       if (isResumed) throw refused('no import of these tables has begun in this cluster, so no line can be skipped');
@@ -110,21 +106,6 @@ export class TableImport {
       const { version, isPublished } = await this.access.client.run((transaction) => this.tryPublish(transaction));
       await untilLoaded(this.access, version).catch(throwAsRefusal);
       if (isPublished) return;
-      await this.untilReadable().catch(throwAsRefusal);
-    }
-  }
-
-  /** Waits until all running servers are known to read the imported tables. @throws SqlError if one cannot */
-  private async untilReadable(): Promise<void> {
-    const { access, earlierServers, imported } = this;
-    for (const backoff = new Backoff(access.runtime); ; await backoff.wait()) {
-      const { version, isReadable } = await access.client.run(async (transaction) => {
-        const schema = decodeSchema(await transaction.get(SCHEMA_KEY));
-        return { version: schema.version, isReadable: await earlierServers.canRead(transaction, schema, imported) };
-      });
-      if (isReadable) return;
-      await earlierServers.probe(imported);
-      await untilLoaded(access, version);
     }
   }
 
@@ -133,11 +114,9 @@ export class TableImport {
     const schema = decodeSchema(await transaction.get(SCHEMA_KEY));
     const { version } = schema;
     if ((await this.storedOffset(transaction)) !== this.offset) return { version, isPublished: true };
-    this.checkFits(schema);
+    await this.checkFits(transaction, schema);
     // For a node that is behind, the name of an imported table may still mean a table that was dropped.
     if (isAnyBehind(await readLeases(transaction), version, startTimeMs(transaction)))
-      return { version, isPublished: false };
-    if (!(await this.earlierServers.canRead(transaction, schema, this.imported)))
       return { version, isPublished: false };
     const merged = this.merged(schema);
     transaction.put(SCHEMA_KEY, encodeSchema(merged));
@@ -150,7 +129,12 @@ export class TableImport {
     return stored && Number(decodeUint64(stored));
   }
 
-  private checkFits(schema: Schema): void {
+  private async checkFits(transaction: ClientTransaction, schema: Schema): Promise<void> {
+    if (isOfLaterLevel(this.imported) || isOfLaterLevel(schema))
+      throw refused('the export or the cluster has tables of a later version of TypeKV. Import with that version');
+    await readLeases(transaction)
+      .then((leases) => checkServerLevels(leases, startTimeMs(transaction)))
+      .catch(throwAsRefusal);
     const { tables, views = [], rowFormat } = this.imported;
     const taken = [...tables, ...views].filter(
       ({ database, name }) => findTable(schema, database, name) ?? findView(schema, database, name),

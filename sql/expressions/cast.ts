@@ -200,7 +200,7 @@ function castToJson(text: string): string {
 export function collated(operand: Expression, name: string): Expression {
   const from = typeAsString(operand.type);
   const own = from.kind === 'binary' ? BINARY_COLLATION : collationOf(from);
-  // Earlier releases accept the names of the default collation after any operand, with either form of UTF-8.
+  // The names of the default collation fit any operand, with either form of UTF-8. Stored views and checks can have them.
   const collation =
     /^utf8mb[34]_(0900|nopad)_bin$/.test(name) && from.collation === undefined
       ? collationOf({})

@@ -1,10 +1,9 @@
 /** Tests both formats of a unique prefix index. A golden script compares the new one with MariaDB. */
-import { bytesOf, textOf } from '#kit/bytes';
+import { bytesOf } from '#kit/bytes';
 import { tablePrefix } from '#kit/sql/keys';
-import type { Schema } from '#kit/sql/schema';
 import { rangeOfPrefix } from '#kit/store/key-range';
 import { SCHEMA_KEY } from '#sql/catalogue/schema';
-import { SqlNode, type SqlNodeOptions } from '#sql/sql-node';
+import { SqlNode } from '#sql/sql-node';
 import { TestSession, memoryData } from '#sql/testing/memory-sql';
 
 const WORDS = 'CREATE TABLE t (id INT PRIMARY KEY, word VARCHAR(20) COLLATE utf8mb4_unicode_ci, UNIQUE (word(5)))';
@@ -27,10 +26,6 @@ async function withEarlierIndex(): Promise<TestSession> {
   return session;
 }
 
-async function storedMark({ client }: SqlNodeOptions): Promise<string | undefined> {
-  return (JSON.parse(textOf((await client.getNewest(SCHEMA_KEY))!)) as Schema).rowFormat;
-}
-
 test.each(["REPLACE INTO t VALUES (2, 'Grüßt')", "INSERT INTO t VALUES (2, 'Grüßt') ON DUPLICATE KEY UPDATE id = 3"])(
   'with an index of an earlier release, %s leaves a row with another prefix alone',
   async (sql) => {
@@ -48,7 +43,7 @@ test('an index of an earlier release replaces a duplicate, and counts characters
   expect(await session.run('SELECT * FROM t ORDER BY id')).toBe('2 grüßen, 3 Grüßt');
 });
 
-test('an index with two entries per row marks the schema; dropping it removes the mark and all entries', async () => {
+test('dropping an index with two entries per row removes both', async () => {
   const data = await memoryData();
   const session = new TestSession(new SqlNode(data));
   const keyCount = (): Promise<number> =>
@@ -57,7 +52,7 @@ test('an index with two entries per row marks the schema; dropping it removes th
     );
   await session.run(WORDS);
   await session.run("INSERT INTO t VALUES (1, 'Grüße')");
-  expect([await storedMark(data), await keyCount()]).toEqual(['features 3;', 3]);
+  expect(await keyCount()).toBe(3);
   await session.run('ALTER TABLE t DROP INDEX word');
-  expect([await storedMark(data), await keyCount()]).toEqual(['features 2;', 1]);
+  expect(await keyCount()).toBe(1);
 });

@@ -7,7 +7,7 @@ import { SqlError, conflict, sqlError } from '#kit/sql/errors';
 import { isStringOverflow, valueTooLarge } from '#sql/limits/value-size';
 import { tooDeep } from '#sql/parser/expression-depth';
 
-/** Stores, also those of earlier releases, have no code for a limit of size. So only the message shows it. */
+/** Stores have no code for a limit of size. So only the message shows it. */
 const SIZE_LIMIT = /; the maximum is \d|is larger than \d+ bytes|keys, which are too many/;
 
 /**

@@ -126,7 +126,7 @@ const BY_NAME = new Map(
     [collation.mariadbName, collation] as const,
   ]),
 );
-// Earlier releases accept this name, although MySQL does not have it.
+// MySQL does not have this name, but the text of a stored view or check can.
 BY_NAME.set('utf8mb3_0900_bin', defaultCollationOf(UTF8MB3));
 
 /** Finds a collation by its name in MySQL or MariaDB, in any case. */
@@ -204,7 +204,7 @@ export function collationOf({ collation }: { readonly collation?: string | undef
   return collation === undefined ? DEFAULT_COLLATION : collationNamed(collation);
 }
 
-/** The inverse of `collationOf`, to spread into a type. The default has no field, as in tables of earlier releases. */
+/** The inverse of `collationOf`, to spread into a type. The default has no field. */
 export function collationField(collation: Collation): { readonly collation?: string } {
   return collation === DEFAULT_COLLATION ? {} : { collation: collation.name };
 }
