@@ -10,7 +10,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { replayCommand } from '#grader/run/explain/replay-command';
 import { select } from '#grader/run/plan/plan';
 
-import { courseToGrade, courseToTry, publicCourse } from './own-tests';
+import { courseToCompare, courseToGrade, courseToTry, publicCourse } from './own-tests';
 import { readTestFiles } from './test-files';
 import { SECRET, sampleCourse, testSource, writeCourse } from './testing/sample-course';
 
@@ -118,6 +118,15 @@ test.each([
   expect(() => courseToGrade({ course })).toThrow(
     `a.ts:1 cannot import '${name}': it is not available to a test. Import only typekv/lab, typekv/kit/…`,
   );
+});
+
+test('the sources of a test that imports a private module can still be compared with stored grades', () => {
+  const source = "import '#grader/catalogue/define-test';";
+  expect(courseToCompare({ course: courseWith({ 'a.ts': source }) }).files).toEqual({
+    public: ['a.ts'],
+    hidden: ['b.ts'],
+    sources: { 'a.ts': source, 'b.ts': testSource('b') },
+  });
 });
 
 test("a test may import a type without the word 'type'", () => {

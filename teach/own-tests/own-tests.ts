@@ -20,6 +20,14 @@ export function courseToGrade(flags: CourseFlags): Course {
   return courseWith(flags, readOwnTests(flags)?.all);
 }
 
+/**
+ * Like `courseToGrade`, but the tests are only read, and not loaded. So stored grades can be compared with their
+ * sources even if this TypeKV cannot run them.
+ */
+export function courseToCompare(flags: CourseFlags): Course {
+  return courseWith(flags, readOwnTests(flags, { loads: false })?.all);
+}
+
 /** The course with the tests that students may get. */
 export function publicCourse(flags: CourseFlags): Course {
   return courseWith(flags, readOwnTests(flags)?.forStudents);
@@ -59,12 +67,17 @@ function courseWith(flags: CourseFlags, files: ExtraTestFiles | undefined): Cour
   return new Course({ ...first?.helpSettings, files, sources: first?.labs });
 }
 
+interface ReadOptions {
+  /** Whether the tests are loaded and checked. Default: true. */
+  readonly loads?: boolean;
+}
+
 /**
  * Reads and checks the tests of the selected assignments. `undefined` if they have none.
  *
  * @throws UsageError
  */
-function readOwnTests(flags: CourseFlags): TestFilesFile.OwnTests | undefined {
+function readOwnTests(flags: CourseFlags, options?: ReadOptions): TestFilesFile.OwnTests | undefined {
   const selected = readAssignments(flags);
   const allLabs = selected[0]?.labs ?? [];
   const graded = courseParts([], allLabs).filter(
@@ -72,7 +85,7 @@ function readOwnTests(flags: CourseFlags): TestFilesFile.OwnTests | undefined {
   );
   const mistake = mistakeIn(graded);
   if (mistake !== undefined) throw new UsageError(mistake);
-  return readTestsOf(withEarlierParts(graded), flags, allLabs);
+  return readTestsOf(withEarlierParts(graded), flags, allLabs, options);
 }
 
 /** Reads the own labs among `parts`, and the files that the selected assignments list for these parts. */
@@ -80,6 +93,7 @@ function readTestsOf(
   parts: readonly CoursePart[],
   flags: CourseFlags,
   allLabs: readonly OwnLabSource[],
+  { loads = true }: ReadOptions = {},
 ): TestFilesFile.OwnTests | undefined {
   const { course } = flags;
   if (course === undefined) return undefined;
@@ -106,7 +120,8 @@ function readTestsOf(
     const shown = [...new Set([...labs.map(({ tests }) => tests), ...filesOf(selected, false)])];
     const listed = { public: shown, hidden: filesOf(selected, true) };
     const tests = readTestFiles(folder, listed, secret, { used: labs, all: allLabs });
-    checkTests(new Course({ files: tests.all, sources: allLabs }), (path) => partsFor(all, resolve(folder, path)));
+    if (loads)
+      checkTests(new Course({ files: tests.all, sources: allLabs }), (path) => partsFor(all, resolve(folder, path)));
     return tests;
   } catch (error) {
     if (error instanceof MistakeInFile) throw new MistakeInFile(`${course}: ${error.message}`, error.path);
