@@ -42,11 +42,13 @@ const endingWith = (ending) => [`**/*${ending}`, '!**/._*'];
 const shared = {
   rootDir: __dirname,
   transform: {
-    '^.+\\.ts$': [
+    // The sandbox cannot require an ES module such as @exodus/bytes.
+    '\\.ts$|/@exodus/bytes/.*\\.js$': [
       '@swc/jest',
       { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } },
     ],
   },
+  transformIgnorePatterns: ['/node_modules/(?!\\.pnpm/|@exodus/bytes/)'],
   moduleFileExtensions: ['ts', 'js', 'json', 'node'],
   modulePathIgnorePatterns: ['.cache/', 'reports/', 'site/', 'dist/'].map(inRoot),
 };

@@ -12,13 +12,8 @@ import { UsageError } from './usage-error';
  * @throws UsageError if the file cannot be decoded
  */
 export function readUserText(file: string, name = file, decode = decodeExactly): string {
-  return decodeUserText(readFileSync(file), name, decode);
-}
-
-/** Like `readUserText`, for a caller that also needs the bytes. */
-export function decodeUserText(bytes: Uint8Array, name: string, decode = decodeExactly): string {
   try {
-    return decode(bytes);
+    return decode(readFileSync(file));
   } catch (error) {
     throw error instanceof NotText ? new UsageError(`${name}: ${error.message}.`) : error;
   }

@@ -44,3 +44,8 @@ test('decodeExactly names the line of an invalid byte, and accepts a replacement
   expect(() => decodeExactly(saved('a\r\nb\rGröße\nä', [], 'latin1'))).toThrow('line 3 has bytes that are not UTF-8');
   expect(decodeExactly(saved('\ufffd'))).toBe('\ufffd');
 });
+
+test('UTF-16 without a mark is not read exactly, even if its first letters are valid UTF-8', () => {
+  const bytes = (): Buffer => Buffer.from('Список\nname,id', 'utf16le');
+  for (const each of [bytes(), bytes().swap16()]) expect(() => decodeExactly(each)).toThrow('Save it as UTF-8');
+});

@@ -22,4 +22,6 @@ export const NODE_MODULES: Readonly<Record<string, string>> = {
   'node:module': './browser/host/node-module.ts',
   'node:url': './browser/host/node-url.ts',
   'node:os': './browser/host/node-os.ts',
+  // This edition of the package uses the browser's own decoders.
+  '@exodus/bytes/encoding-lite.js': '@exodus/bytes/encoding-browser.js',
 };

@@ -12,7 +12,7 @@ import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
 import type { HelpLevel } from '#harness/report/report-data';
 import { escapeMarkup } from '#harness/report/story/html/escape';
-import { tryDecode } from '#kit/decode-text';
+import { decodeText, encodingProblem } from '#kit/decode-text';
 
 import { withReference } from './edition-page';
 import { type LabPage, codeBlock, withLabPages } from './lab-pages';
@@ -73,7 +73,8 @@ ${codeOf(file)}`;
 }
 
 function codeOf(file: string): string {
-  const { text, problem } = tryDecode(readFileSync(file));
+  const bytes = readFileSync(file);
+  const problem = encodingProblem(bytes);
   if (problem !== undefined) return `<p>The file cannot be shown: ${escapeMarkup(problem)}.</p>\n`;
-  return codeBlock(text);
+  return codeBlock(decodeText(bytes));
 }

@@ -92,9 +92,9 @@ test.each([undefined, ''])('work that is saved after the offer stays as it is (b
   expect(readFileSync(file, 'utf8')).toBe('export function get() {}');
 });
 
-test('a file in UTF-16 stays in UTF-16', () => {
+test('a file in UTF-16 becomes UTF-8, and loses no character', () => {
   deletedIn(Buffer.from(`\uFEFF${IMPORTS} // é\n`, 'utf16le'), NO_GET)!.restore();
-  expect(readFileSync(file, 'utf16le')).toBe(`\uFEFF${IMPORTS} // é${GET}\n`);
+  expect(readFileSync(file, 'utf8')).toBe(`\uFEFF${IMPORTS} // é${GET}\n`);
 });
 
 test('a file that would lose characters is refused, and keeps its bytes', () => {

@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { changesBetween } from '#grader/line-changes';
-import { decodeUserText, readUserText } from '#grader/user-text';
-import { decodeText, encodingOf } from '#kit/decode-text';
+import { readUserText } from '#grader/user-text';
+import { decodeExactly, decodeText } from '#kit/decode-text';
 
 /**
  * The text of a file for a merge; `undefined` if there is no such file.
@@ -16,27 +16,24 @@ export function readOwnText(project: string, path: string): string | undefined {
 }
 
 /**
- * The bytes with which `text` can replace a file. They have the file's encoding and byte-order mark. A line that stays
- * keeps its ending, and a new line ends like the first line of the file.
+ * The bytes with which `text` can replace a file. They are UTF-8, with a byte-order mark if the file has one. A
+ * line that stays keeps its ending, and a new line ends like the first line of the file.
  *
  * @param name how a message names the file
  * @throws UsageError if `readOwnText` has lost characters of the file, because they would then be lost forever
  */
 export function bytesToSave(file: string, text: string, name: string): Uint8Array {
   if (!existsSync(file)) return Buffer.from(text);
-  const old = readFileSync(file);
-  const changes = changesBetween(splitLines(decodeUserText(old, name)), splitLines(text));
+  const changes = changesBetween(splitLines(readUserText(file, name)), splitLines(text));
 
-  const encoding = encodingOf(old);
-  const oldText = new TextDecoder(encoding, { ignoreBOM: true }).decode(old);
+  const oldText = decodeExactly(readFileSync(file), { isVerbatim: true });
   const mark = oldText.startsWith('\ufeff') ? '\ufeff' : '';
   const ending = /\r\n?|\n/.exec(oldText)?.[0] ?? '\n';
   const saved = splitLines(oldText.slice(mark.length));
   for (const { begin, end, lines } of changes.toReversed())
     saved.splice(begin, end - begin, lines.join('').replaceAll('\n', ending));
 
-  const bytes = Buffer.from(mark + saved.join(''), encoding === 'utf-8' ? 'utf8' : 'utf16le');
-  return encoding === 'utf-16be' ? bytes.swap16() : bytes;
+  return Buffer.from(mark + saved.join(''));
 }
 
 /** The lines of a text, each with its ending. */

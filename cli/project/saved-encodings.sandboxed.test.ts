@@ -104,21 +104,19 @@ test('a file in an old encoding is no obstacle if it needs no change', async () 
   expect([await update(false), readFileSync(API)]).toEqual([0, bytes]);
 });
 
-test.each<[string, (text: string) => Buffer]>([
-  ['UTF-8', (text) => Buffer.from(text)],
-  ['UTF-8 with a mark and CRLF', (text) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`)],
-  ['UTF-16', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
-  ['UTF-16 with the other order of bytes', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
-])('an updated file stays in %s', async (_, save) => {
+const marked = (text: string): string => `\ufeff${text.replaceAll('\n', '\r\n')}`;
+
+test.each<[string, (text: string) => string, (text: string) => Buffer]>([
+  ['UTF-8', (text) => text, (text) => Buffer.from(text)],
+  ['UTF-8 with a mark and CRLF', marked, (text) => Buffer.from(text)],
+  ['UTF-16', marked, (text) => Buffer.from(text, 'utf16le')],
+  ['UTF-16 with the other order of bytes', marked, (text) => Buffer.from(text, 'utf16le').swap16()],
+])('a file in %s is updated in UTF-8, with its characters, mark and line endings', async (_, layout, encode) => {
   const own = 'später 表 😀 \ufffd';
-  writeFileSync(API, save(written(own)));
+  writeFileSync(API, encode(layout(written(own))));
   await update(true);
   const text = decodeText(readFileSync(API));
-  expect([text.includes('@hint'), text.includes(own), readFileSync(API).equals(save(text))]).toEqual([
-    true,
-    true,
-    true,
-  ]);
+  expect([text.includes('@hint'), text.includes(own), readFileSync(API, 'utf8')]).toEqual([true, true, layout(text)]);
 });
 
 test('in a file with mixed line endings, each line that stays keeps its ending', async () => {

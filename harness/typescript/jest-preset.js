@@ -43,10 +43,12 @@ module.exports = {
         module: { type: 'commonjs' },
       },
     ],
+    // jest cannot require this ES module.
+    '/@exodus/bytes/.*\\.js$': ['@swc/jest', { module: { type: 'commonjs' } }],
   },
   // The TypeKV package contains TypeScript files, so jest must transform it. pnpm installs it in
   // node_modules/.pnpm/…/node_modules/typekv/.
-  transformIgnorePatterns: ['/node_modules/(?!\\.pnpm/|typekv/)'],
+  transformIgnorePatterns: ['/node_modules/(?!\\.pnpm/|typekv/|@exodus/bytes/)'],
   moduleFileExtensions: ['ts', 'js', 'json', 'node'],
   moduleNameMapper: {
     '^typekv/lab$': join(ROOT, 'grader', 'jest', 'lab.ts'),

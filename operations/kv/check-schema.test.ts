@@ -12,8 +12,7 @@ const NESTED = '['.repeat(100_000) + ']'.repeat(100_000);
 
 function read(...lines: string[]): void {
   const reader = new DumpReader();
-  for (const [i, text] of lines.entries())
-    reader.take({ number: i + 1, encoding: 'utf-8', bytes: bytesOf(text), isEnded: true, end: 0 });
+  for (const [i, text] of lines.entries()) reader.take({ number: i + 1, bytes: bytesOf(text), isEnded: true, end: 0 });
 }
 
 function readSchema(text: string): void {

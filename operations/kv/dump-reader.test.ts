@@ -9,16 +9,9 @@ const HEADER = { typekv: 2, timestamp: '7' };
 
 const anyBytes = fc.oneof(
   fc.uint8Array({ maxLength: 9 }),
-  // Other programs treat some of these characters as line breaks. Others contain the bytes of one in UTF-16.
-  fc.string({ unit: fc.constantFrom(...Array.from('a"\n\r\u2028\ufeff\0ü😀\u0a05\u0100')) }).map(bytesOf),
+  // Other programs treat some of these characters as line breaks.
+  fc.string({ unit: fc.constantFrom(...Array.from('a"\n\r\u2028\ufeff\0ü😀')) }).map(bytesOf),
 );
-
-const ENCODINGS: ((text: string) => Uint8Array)[] = [
-  (text) => Buffer.from(text),
-  (text) => Buffer.from(`\ufeff${text}`),
-  (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
-  (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
-];
 
 function linesWith(entries: readonly DumpEntry[]): string[] {
   const lines = entries.map((entry, i) => entryLine(HEADER, i + 1, entry).slice(0, -1));
@@ -34,16 +27,18 @@ async function read(bytes: Uint8Array, size = 1_000): Promise<DumpEntry[]> {
   return entries;
 }
 
-test('any bytes come back, in every encoding, with any line ends, in whatever pieces the file is read', async () => {
+test('any bytes come back, with or without a byte-order mark, with any line ends, in whatever pieces the file is read', async () => {
   const entry = fc.record({ cf: fc.constantFrom(undefined, 'default', 'write'), key: anyBytes, value: anyBytes });
   const property = fc.asyncProperty(
     fc.array(entry, { maxLength: 4 }),
     fc.integer({ min: 1, max: 50 }),
-    fc.constantFrom(...ENCODINGS),
+    fc.constantFrom('', '\ufeff'),
     fc.constantFrom('\n', '\r\n', '\n\n', '\r\n \r\n'),
     fc.boolean(),
-    async (entries, size, encode, end, isEnded) => {
-      expect(await read(encode(linesWith(entries).join(end) + (isEnded ? end : '')), size)).toEqual(entries);
+    async (entries, size, mark, end, isEnded) => {
+      expect(await read(Buffer.from(mark + linesWith(entries).join(end) + (isEnded ? end : '')), size)).toEqual(
+        entries,
+      );
     },
   );
   await fc.assert(property, { seed: 1, numRuns: 300 });
@@ -63,6 +58,12 @@ test('a file that is cut at any byte is refused', async () => {
 
 test('Windows-1252 is refused at its first line that is not UTF-8', async () => {
   await expect(read(Buffer.from(LINES.join('\n'), 'latin1'))).rejects.toThrow(/^line 2 .* not UTF-8/);
+});
+
+test.each(['\ufeff', ''])('UTF-16 with the mark %j is refused, in both orders of bytes', async (mark) => {
+  const bytes = (): Buffer => Buffer.from(mark + LINES.join('\n'), 'utf16le');
+  for (const each of [bytes(), bytes().swap16()])
+    await expect(read(each)).rejects.toThrow(/^line 1 .* UTF-16 .* Save the file as UTF-8$/);
 });
 
 test.each<[string, string[], RegExp]>([

@@ -146,8 +146,8 @@ async function progressOf(file: string, prefix: string | undefined): Promise<Pro
   let bytes = 0;
   try {
     for await (const line of linesOf(createReadStream(file))) {
-      const isOwn = line.encoding === 'utf-8' && (line.number > 1 || beginsLikeHeader(line.bytes));
-      if (!isOwn) throw new UsageError('it exists and is no export, or another program has saved it');
+      if (line.number === 1 && !beginsLikeHeader(line.bytes))
+        throw new UsageError('it exists and is no export, or another program has saved it');
       // Ignore the last line if it is truncated.
       if (!line.isEnded) break;
       last = reader.take(line) ?? last;

@@ -11,14 +11,13 @@ test('a character may be divided between chunks', async () => {
 });
 
 test('a byte-order mark may be divided between chunks, and an input may be shorter than a mark', async () => {
-  const marked = (): Buffer => Buffer.from('\ufeffget é', 'utf16le');
-  const inputs = [marked(), marked().swap16(), Buffer.from('a'), Buffer.alloc(0)];
-  expect(await Promise.all(inputs.map(decoded))).toEqual(['get é', 'get é', 'a', '']);
+  const inputs = [Buffer.from('\ufeffget é'), Buffer.from('a'), Buffer.alloc(0)];
+  expect(await Promise.all(inputs.map(decoded))).toEqual(['get é', 'a', '']);
 });
 
 test.each([
-  ['Windows-1252', Buffer.from('put drink café\n', 'latin1')],
-  ['UTF-8 whose last character is cut', Buffer.from('put price €').subarray(0, -1)],
+  ['Windows-1252', Buffer.from('get a\nput drink café\n', 'latin1')],
+  ['UTF-8 whose last character is cut', Buffer.from('get a\nput price €').subarray(0, -1)],
 ])('a script in %s is refused, because it would store other values', async (_, bytes) => {
-  await expect(decoded(bytes)).rejects.toThrow(/not UTF-8.*as UTF-8/);
+  await expect(decoded(bytes)).rejects.toThrow(/^Line 2 .* not UTF-8.*as UTF-8/);
 });

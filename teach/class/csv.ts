@@ -1,3 +1,5 @@
+import { stringify } from 'csv-stringify/sync';
+
 import { unsafeProperties } from '#grader/run/unsafe';
 import { visibleText } from '#kit/visible-text';
 
@@ -30,7 +32,13 @@ export function csvText(rows: readonly (readonly Cell[])[]): string {
 }
 
 export function csvLines(rows: readonly (readonly Cell[])[], delimiter = ',', lineEnd = '\r\n'): string {
-  return rows.map((row) => row.map(cell).join(delimiter) + lineEnd).join('');
+  // A spreadsheet may expect another delimiter than ours, so a text with any unusual character is quoted.
+  return stringify([...rows], {
+    delimiter,
+    record_delimiter: lineEnd,
+    quoted_match: /[^\w ./:-]/,
+    cast: { string: asText },
+  });
 }
 
 export type Cell = string | number | undefined;
@@ -79,17 +87,34 @@ const FORMULA = /^[\s\ufeff]*[=+\-@\uff1d\uff0b\uff0d\uff20]/;
 const NUMBER = /^[+-]?\d+(?:\.\d+)?$/;
 
 /**
- * Formats one cell. Text from a student is escaped, so that it is never run as a formula and cannot spill into other
- * cells.
+ * A text in one line, which no spreadsheet runs as a formula. The option `escape_formulas` of csv-stringify misses a
+ * formula after a space, and changes the text `-5`.
  */
-function cell(value: Cell): string {
-  if (typeof value !== 'string') return String(value ?? '');
-  const harmless = asText(value);
-  return /^[\w ./:-]*$/.test(harmless) ? harmless : `"${harmless.replaceAll('"', '""')}"`;
-}
-
-/** A text in one line, which no spreadsheet runs as a formula. */
 export function asText(value: string): string {
   const text = visibleText(value).replace(/[\n\t]+/g, ' ');
   return FORMULA.test(text) && !NUMBER.test(text) ? `'${text}` : text;
+}
+
+/** A title or other text may precede the header, which must be in these first lines. */
+export const HEADER_LINES_MAX = 30;
+
+/**
+ * Finds the line and the delimiter that give the most known headers. So Excel's line `sep=;` is like any title. The
+ * option `delimiter_auto` of csv-parse skips no title, and fails on letters outside of ASCII.
+ *
+ * @param kindOf tells what the column with this header contains, if the header is known
+ */
+export function findHeader(
+  lines: readonly string[],
+  kindOf: (header: string) => string | undefined,
+): { readonly index: number; readonly delimiter: string } | undefined {
+  let best = { index: 0, delimiter: ',', known: 0, columns: 0 };
+  for (const [index, line] of lines.slice(0, HEADER_LINES_MAX).entries())
+    for (const delimiter of [',', ';', '\t', '|']) {
+      const cells = line.split(delimiter);
+      const known = new Set(cells.map(kindOf).filter((kind) => kind !== undefined)).size;
+      const isWider = index === best.index && known === best.known && cells.length > best.columns;
+      if (known > best.known || isWider) best = { index, delimiter, known, columns: cells.length };
+    }
+  return best.known > 0 ? best : undefined;
 }

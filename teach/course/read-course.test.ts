@@ -28,6 +28,8 @@ test.each([
   [[DUE[1]!, 'students: { ada: { extension: 2027-03-01 10:00 } }'], ':6: extension: this is not after the deadline'],
   [['students:', '  ada: { use: a }', '  ada: { use: b }'], ':7: ada: this key is also at course.yml:6'],
   [['students: { ada: { score: 3 } }'], ':5: score: reason is missing'],
+  [['students: { ada: { add: 1,5, reason: x } }'], ":5: add: inside { }, a comma ends the value, so '5' is not"],
+  [['students: { ada: { add: 1, reason: Late, but ill } }'], ':5: reason: inside { }, a comma ends the value'],
   [['students: { ada: { reason: x } }'], ':5: reason: this has no effect without score or add'],
   [['out-of: 30'], ':5: out-of: this key is only for an assignment without parts'],
   [[DUE[1]!, 'late: { last-day: 2, penalty: 5%, max-budget: 1 day }'], 'no effect without late-budget'],

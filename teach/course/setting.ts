@@ -123,7 +123,13 @@ export class Setting {
     const entries = this.node.items.map(({ key, value }) =>
       this.child(this.child(this.key, key, key).text(), key, value),
     );
-    for (const entry of entries) {
+    for (const [i, entry] of entries.entries()) {
+      const previous = entries[i - 1];
+      if (this.node.flow === true && entry.node === null && previous !== undefined && isScalar(previous.node))
+        previous.refuse(
+          `inside { }, a comma ends the value, so '${entry.key}' is not part of it. ` +
+            'Write a number with a point, as in 12.5, and put a text in quotes.',
+        );
       const first = entries.find(({ key }) => key === entry.key)!;
       if (first !== entry) entry.refuse(`this key is also at ${first.place}. Keep one of them.`);
     }

@@ -106,6 +106,8 @@ describe('partners', () => {
 
   test('are not confused with a student who has the number of their group in Moodle', () => {
     expect(outcome(WORKSHEET.replace('Blau', ''), moodle('Gelb', '13'))[0]).toBe('ambiguous');
+    // A name in GBK that was read as CP437 can be without any letter.
+    expect(outcome(WORKSHEET.replace('Blau', ''), moodle('╒┼╬░', '13'))[0]).toBe('ambiguous');
   });
 
   test("keep their own copies in Moodle's download", () => {

@@ -102,8 +102,7 @@ export class RosterMatcher {
     const byId = this.byId(author).filter((person) => this.platforms.has(author.platform) || named.includes(person));
     if (isOwnId && byId.length === 1) {
       const person = byId[0]!;
-      if (mayBeOnePerson(author, person) || nameKey(author.name) === nameKey(person.group ?? ''))
-        return { people: byId };
+      if (mayBeOnePerson(author, person) || membersOf(author.name, byId).length > 0) return { people: byId };
       // Moodle numbers groups and participants independently.
       if (author.platform === 'moodle' && this.roster.kinds.includes('group'))
         return { people: byId, doubt: `${label(author)} can be ${label(person)}, or a group that the roster lacks.` };

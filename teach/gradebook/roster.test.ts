@@ -28,7 +28,6 @@ test.each([
 test.each([
   ['a line sep= and semicolons', 'sep=;\r\nName;ID\r\nŠa, Bö;007\r\n'],
   ['a title and empty rows', 'Students,\n"Fall,\n,\nName,ID\n\n"Ša, Bö",007\n,\n'],
-  ['Windows-1252', Buffer.from('Name;ID\n\x8aa, B\xf6;007', 'latin1')],
   ['spaces and an id as a formula', 'Full Name , Student-ID\n "Ša, Bö" , ="007"\n'],
   ['a row of totals', 'name;id;points\nŠa, Bö;007;5\nTotal;;5'],
   ['a repeated header and row', 'name\tid\nŠa, Bö\t007\nname\tid\nŠa, Bö\t007'],
@@ -63,6 +62,19 @@ test('a replacement character in UTF-8 does not change the other names', () => {
   expect(students('name;id\nBö;1\nA\ufffd;2')).toEqual(['plain', 'Bö 1', 'A\ufffd 2']);
 });
 
-test('a roster whose bytes contradict its byte-order mark is refused at that line', () => {
-  expect(() => students(Buffer.from('\xef\xbb\xbfname;id\nB\xf6;1', 'latin1'))).toThrow(/line 2 .* not UTF-8/);
+test.each([
+  ['Windows-1252', 'B\xf6'],
+  ['Windows-1251', '\xc8\xe2\xe0\xed'],
+  ['GBK', '\xd5\xc5\xce\xb0'],
+])('a roster in %s is refused at its first line that is not UTF-8', (_, name) => {
+  expect(() => students(Buffer.from(`name;id\n${name};1`, 'latin1'))).toThrow(/line 2 .* not UTF-8.*"CSV UTF-8"/);
+});
+
+test.each([
+  'Name,Surname,ID\nAda,Ames,7',
+  'Name,Vorname,ID\nAmes,Ada,7',
+  'Name,Surname,ID\nAda Ames,Ames,7',
+  'Name,First name,ID\nAda Ames,Ada,7',
+])('the roster %j gives each part of the name once', (content) => {
+  expect(students(content)).toEqual(['plain', 'Ada Ames 7']);
 });

@@ -4,7 +4,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { UsageError } from '#grader/usage-error';
 import type { Identity } from '#teach/class/downloads/student';
 
-import { type ColumnKind, kindOf } from './headers';
+import { type ColumnKind, kindOf, wordsOf } from './headers';
 import { BadRoster, type Table, type TableRow, readTable } from './table';
 
 export type RosterFormat = 'canvas' | 'moodle-worksheet' | 'moodle-export' | 'blackboard' | 'brightspace' | 'plain';
@@ -60,7 +60,7 @@ function rosterOf(file: string, table: Table): Roster {
   if (people.length === 0)
     throw new BadRoster('it lists nobody. It needs a column "name", "id" or "email", and a row per student.');
   const pointsPossible = table.rows.find(hasPoints)?.cells;
-  const notes = [...table.notes, ...roundedIds(rows, layout)];
+  const notes = roundedIds(rows, layout);
   return { file, ...layout, headers: table.headers, people, pointsPossible, notes };
 }
 
@@ -77,9 +77,10 @@ function layoutOf(table: Table): Layout {
   // The usernames in the roster of Classroom 50 are those of GitHub.
   if (kinds.includes('githubId') && !kinds.includes('login') && kinds.includes('username'))
     kinds[kinds.indexOf('username')] = 'login';
-  // In German, "Name" beside "Vorname" is the last name.
-  if (kinds.includes('firstName') && !kinds.includes('lastName') && kinds.includes('name'))
-    kinds[kinds.indexOf('name')] = 'lastName';
+  // "Name" is the first name beside "Surname", and the last name beside the German "Vorname", unless it has both parts.
+  const [name, first, last] = [kinds.indexOf('name'), kinds.indexOf('firstName'), kinds.indexOf('lastName')];
+  if (name >= 0 && first < 0 && last >= 0 && !mostlyContains(table, name, last)) kinds[name] = 'firstName';
+  if (name >= 0 && last < 0 && first >= 0 && !mostlyContains(table, name, first)) kinds[name] = 'lastName';
   const contains = (i: number, pattern: RegExp): boolean => {
     const values = table.rows.map(({ cells }) => cells[i]!).filter((cell) => cell !== '');
     return values.length > 0 && values.every((value) => pattern.test(value));
@@ -90,6 +91,14 @@ function layoutOf(table: Table): Layout {
     else if (kind === undefined && !kinds.includes('email') && contains(i, EMAIL)) kinds[i] = 'email';
   }
   return { format, kinds };
+}
+
+/** Whether, in most rows, the column `whole` has all words of the column `part`. */
+function mostlyContains({ rows }: Table, whole: number, part: number): boolean {
+  const fitting = rows.filter(({ cells }) =>
+    wordsOf(cells[part]!).every((word) => wordsOf(cells[whole]!).includes(word)),
+  );
+  return fitting.length > rows.length / 2;
 }
 
 const EMAIL = /^[^\s@]+@[^\s@:]+$/;

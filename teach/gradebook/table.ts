@@ -1,7 +1,8 @@
 /** Reads a table from a text file, as a platform or a spreadsheet has saved it. */
 import { CsvError, parse } from 'csv-parse/sync';
 
-import { tryDecode } from '#kit/decode-text';
+import { NotText, decodeExactly } from '#kit/decode-text';
+import { HEADER_LINES_MAX, findHeader } from '#teach/class/csv';
 
 import { kindOf } from './headers';
 
@@ -16,7 +17,6 @@ export interface Table {
   readonly headers: readonly string[];
   /** The rows below the header, except for empty ones. */
   readonly rows: readonly TableRow[];
-  readonly notes: readonly string[];
 }
 
 /** A file that cannot be a roster. The message says why and what to do, but does not name the file. */
@@ -24,52 +24,32 @@ export class BadRoster extends Error {
   override readonly name = 'BadRoster';
 }
 
-const DELIMITERS = [',', ';', '\t', '|'];
-
-/** A title or other text may precede the header, which must be in these first lines. */
-const HEADER_LINES_MAX = 30;
-
 /** @throws BadRoster */
 export function readTable(bytes: Uint8Array): Table {
-  const { text, notes } = decode(bytes);
-  const lines = text.split('\n');
-  const { index, delimiter } = findHeader(lines);
+  const lines = decode(bytes).split('\n');
+  const found = findHeader(lines, kindOf);
+  if (found === undefined)
+    throw new BadRoster(
+      `its first ${HEADER_LINES_MAX} lines have no header such as "name,id,email". ` +
+        'Add one, or export the gradebook again while the language of the platform is English.',
+    );
+  const { index, delimiter } = found;
   // The lines above the header become empty, so that the parser counts lines as an editor does.
   const [header, ...rows] = parseRows('\n'.repeat(index) + lines.slice(index).join('\n'), delimiter);
   const headers = header!.cells;
   const isHeader = ({ cells }: TableRow): boolean => headers.every((name, i) => name === (cells[i] ?? ''));
-  return { headers, rows: rows.filter((row) => !isHeader(row)).map((row) => fit(row, headers)), notes };
+  return { headers, rows: rows.filter((row) => !isHeader(row)).map((row) => fit(row, headers)) };
 }
 
-function decode(bytes: Uint8Array): { text: string; notes: string[] } {
+function decode(bytes: Uint8Array): string {
   const start = Buffer.from(bytes.subarray(0, 4)).toString('hex');
   if (start === '504b0304' || start === 'd0cf11e0')
     throw new BadRoster('this is a workbook (.xlsx, .xls, .ods) or an archive. Save the table as "CSV UTF-8".');
-  const decoded = tryDecode(bytes);
-  if (decoded.problem === undefined) return { text: decoded.text, notes: [] };
-  // Windows-1252 has no byte-order mark, and a text in it has no zero bytes.
-  if (/^(?:fffe|feff|efbbbf)/.test(start) || bytes.includes(0)) throw new BadRoster(`${decoded.problem}.`);
-  // Without `stream`, some versions of Node decode Latin-1 instead, which lacks letters such as Š.
-  const text = new TextDecoder('windows-1252').decode(bytes, { stream: true }).replace(/\r\n?/g, '\n');
-  const note = 'The roster is not UTF-8, and was read as Windows-1252. If names look wrong, save it as "CSV UTF-8".';
-  return { text, notes: [note] };
-}
-
-/** Finds the line and the delimiter that give the most known headers. So Excel's line `sep=;` is like any title. */
-function findHeader(lines: readonly string[]): { index: number; delimiter: string } {
-  let best = { index: 0, delimiter: ',', known: 0, columns: 0 };
-  for (const [index, line] of lines.slice(0, HEADER_LINES_MAX).entries())
-    for (const delimiter of DELIMITERS) {
-      const cells = line.split(delimiter);
-      const known = new Set(cells.map(kindOf).filter((kind) => kind !== undefined)).size;
-      const isWider = index === best.index && known === best.known && cells.length > best.columns;
-      if (known > best.known || isWider) best = { index, delimiter, known, columns: cells.length };
-    }
-  if (best.known > 0) return best;
-  throw new BadRoster(
-    `its first ${HEADER_LINES_MAX} lines have no header such as "name,id,email". ` +
-      'Add one, or export the gradebook again while the language of the platform is English.',
-  );
+  try {
+    return decodeExactly(bytes);
+  } catch (error) {
+    throw error instanceof NotText ? new BadRoster(`${error.message}. In a spreadsheet, choose "CSV UTF-8".`) : error;
+  }
 }
 
 function parseRows(text: string, delimiter: string): TableRow[] {

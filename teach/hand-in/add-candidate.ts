@@ -3,11 +3,11 @@ import { posix } from 'node:path';
 
 import type { Course } from '#grader/catalogue/course';
 import { isStub } from '#grader/next/find-stub';
-import { tryDecode } from '#kit/decode-text';
+import { encodingProblem } from '#kit/decode-text';
 
 import type { TreeFile, TreeNode } from './file-tree';
 import type { Candidate, HandInFindings, SourceFile } from './findings';
-import { standardFiles } from './part-files';
+import { decodeSource, standardFiles } from './part-files';
 import { type NamedFiles, isImported, readBytes } from './read-source';
 import { reasonOf } from './unreadable';
 
@@ -67,10 +67,10 @@ interface Content extends Pick<SourceFile, 'text' | 'isWork'> {
 }
 
 function inspect(bytes: Uint8Array, course: Course): Content {
-  const { text, problem } = tryDecode(bytes);
+  const text = decodeSource(bytes);
   // Versions are compared by their texts, so a file with an unknown encoding gets one character per byte.
   const comparable = text ?? Buffer.from(bytes).toString('latin1');
-  return { text: comparable, isWork: !isStub(text ?? '', course), problem };
+  return { text: comparable, isWork: !isStub(text ?? '', course), problem: encodingProblem(bytes) };
 }
 
 /** The note for a file that is graded under another name than its own. */

@@ -9,7 +9,7 @@ import { SCRIPT_ENDING } from '#harness/workers/loader/solution-files';
 import { isHelperPath } from '#harness/workers/loader/helper-files';
 
 import { type Origin, addCandidate, renamingNote } from './add-candidate';
-import { type TreeFile, type TreeFolder, below, filesOf, foldersOf } from './file-tree';
+import { type TreeFile, type TreeFolder, type TreeNode, below, filesOf, foldersOf } from './file-tree';
 import type { HandInFindings } from './findings';
 import { isSource, standardFiles, standsFor } from './part-files';
 import { isImported, readImports, readText } from './read-source';
@@ -146,6 +146,7 @@ class PartFolderReader {
     // The loop also visits the helpers that it adds, so it finds the helpers of helpers.
     for (const [importer, name] of this.sources) {
       for (const imported of await readImports(importer, name, this.findings)) {
+        this.checkSpelling(imported, home);
         const optional = this.optional.get(folded(imported).replace(`../${this.origin.part}/`, ''));
         if (optional !== undefined) this.sources.set(optional.file, optional.path);
         if (!isHelperPath(imported, this.findings.course.folders)) continue;
@@ -156,6 +157,18 @@ class PartFolderReader {
         for (const { file, path } of helpers) this.sources.set(file, `../${path}`);
       }
     }
+  }
+
+  /** A zip file may have garbled the name of an imported file. The import would fail through no fault of the student. */
+  private checkSpelling(imported: string, home: TreeFolder): void {
+    if (!NOT_ASCII.test(imported) || this.origin.shadowedBy !== undefined) return;
+    const { findings } = this;
+    const names = imported.split('/');
+    const node =
+      names[0] === '..' ? findGarbled(home, names.slice(1), findings) : findGarbled(this.folder, names, findings);
+    if (node === undefined || findings.obstacles.some((obstacle) => obstacle.node === node)) return;
+    const reason = `The solution imports ${imported}, which may be this name in another code page.`;
+    findings.obstacles.push({ node, reason });
   }
 
   /** An archive can have several files with the same path. The first of them stays in the folder's candidate. */
@@ -214,4 +227,22 @@ function findFiles(folder: TreeFolder, [name, ...rest]: readonly string[], findi
   const inner = findName(foldersOf(folder), name!);
   if (inner === undefined) return [];
   return findFiles(inner, rest, findings).map(({ file, path }) => ({ file, path: below(inner.name, path) }));
+}
+
+const NOT_ASCII = /\P{ASCII}/u;
+
+/** If a path ends at a missing name with letters outside of ASCII, this finds another such name in the same folder. */
+function findGarbled(
+  folder: TreeFolder,
+  [name, ...rest]: readonly string[],
+  findings: HandInFindings,
+): TreeNode | undefined {
+  if (name === undefined) return undefined;
+  findings.allowances.comparisons.spend(folder.children().length);
+  const inner = findName(foldersOf(folder), name);
+  if (inner !== undefined) return findGarbled(inner, rest, findings);
+  const stem = (file: string): string => folded(file).replace(/(?:\.d)?\.[jt]s$/, '');
+  const nodes = folder.children().filter((node) => NOT_ASCII.test(node.name));
+  if (!NOT_ASCII.test(name) || nodes.some((node) => stem(node.name) === stem(name))) return undefined;
+  return nodes.find((node) => node.kind === 'folder' || isSource(node.name));
 }

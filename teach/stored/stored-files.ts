@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { measureJson } from '#grader/json-text';
 import { type Check, whyInvalid } from '#grader/shapes';
 import { UsageError } from '#grader/usage-error';
-import { tryDecode } from '#kit/decode-text';
+import { NotText, decodeText } from '#kit/decode-text';
 import { visibleText } from '#kit/visible-text';
 import { writeDurably } from '#server/system/files';
 import { makeFolder } from '#server/system/make-folder';
@@ -27,9 +27,11 @@ export class DamagedFile extends UsageError {
 export function readStoredText(file: string, remedy: string): string | undefined {
   if (!existsSync(file)) return undefined;
   if (!statSync(file).isFile()) throw new DamagedFile(file, 'it is not a file', remedy);
-  const { text } = tryDecode(readFileSync(file));
-  if (text === undefined) throw new DamagedFile(file, 'it is not text', remedy);
-  return text;
+  try {
+    return decodeText(readFileSync(file));
+  } catch (error) {
+    throw error instanceof NotText ? new DamagedFile(file, 'it is not text', remedy) : error;
+  }
 }
 
 /**

@@ -154,12 +154,12 @@ test('lab new writes or extends the course file, and never overwrites a lab', as
   expect(read('gossip/lab.md')).toContain('# Atomic commit');
   expect((await typekv('lab new gossip', empty)).status).toBe(EXIT.usage);
   expect(read('course.yml')).toMatch(/^timezone: .*parts: \[gossip\]\n$/s);
-  const asOnWindows = (lab: string, assignment: string): Buffer => {
+  const asOnWindows = (lab: string, assignment: string): string => {
     const lines = ['\ufefftimezone: UTC # Zürich', `labs: [gossip${lab}]`, 'assignments:', '  a: { parts: gossip }'];
-    return Buffer.from(`${lines.join('\r\n')}\r\n${assignment}`, 'utf16le');
+    return `${lines.join('\r\n')}\r\n${assignment}`;
   };
-  writeFileSync(join(empty, 'course.yml'), asOnWindows('', ''));
+  writeFileSync(join(empty, 'course.yml'), asOnWindows('', ''), 'utf16le');
   await typekv('lab new chain', empty);
-  expect(readFileSync(join(empty, 'course.yml'))).toEqual(asOnWindows(', chain', '  chain:\r\n    parts: [chain]\r\n'));
+  expect(read('course.yml')).toBe(asOnWindows(', chain', '  chain:\r\n    parts: [chain]\r\n'));
   expect(read('chain/solution/tsconfig.json')).toContain('../../gossip/solution/*');
 });

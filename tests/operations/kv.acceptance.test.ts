@@ -115,16 +115,16 @@ test('operations in one transaction take effect together or not at all, and do n
   expect(await shown('get', 'account')).toBe('outside\n');
 });
 
-test.each(['shell', 'txn'])('%s reads a script in UTF-16, as Windows PowerShell writes it', async (operation) => {
+test.each(['shell', 'txn'])('%s refuses a script in UTF-16, and says how to save it', async (operation) => {
   const script = Buffer.from('\uFEFFput drink café\r\nget drink\r\n', 'utf16le');
   for (const bytes of [script, Buffer.from(script).swap16()]) {
-    const { status, stdout } = await kvWithInput(bytes, operation);
-    expect([status, stdout]).toEqual([EXIT.pass, expect.stringContaining('drink\tcafé\n')]);
+    const { status, stderr } = await kvWithInput(bytes, operation);
+    expect([status, stderr]).toEqual([EXIT.usage, expect.stringMatching(/UTF-16.*Save the file as UTF-8/)]);
   }
 });
 
 test.each(['shell', 'txn'])('%s refuses a script in Windows-1252, and stores nothing of it', async (operation) => {
-  const { status, stderr } = await kvWithInput(Buffer.from('put legacy café\n', 'latin1'), operation);
+  const { status, stderr } = await kvWithInput(Buffer.from('put legacy caf\nput legacy café\n', 'latin1'), operation);
   expect([status, stderr]).toEqual([EXIT.usage, expect.stringContaining('not UTF-8')]);
   expect((await kvWithInput('get legacy\n', operation)).stdout).not.toContain('caf');
 });

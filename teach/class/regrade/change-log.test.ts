@@ -51,13 +51,11 @@ describe('a log that a spreadsheet has saved', () => {
   const read = (): Buffer => readFileSync(join(folder, CHANGE_LOG));
   const write = (content: string | Buffer): void => writeFileSync(join(folder, CHANGE_LOG), content);
   const semicolons = (text: string): string => text.replaceAll(',', ';');
-  const utf16 = (text: string): Buffer => Buffer.from(text.replaceAll(',', '\t'), 'utf16le');
 
   test.each<[string, (text: string) => string | Buffer]>([
     ['semicolons', semicolons],
     ['decimal commas', (text) => semicolons(text).replace(/(\d)\.5/g, '"$1,5"')],
-    ['tabs and UTF-16', utf16],
-    ['big-endian UTF-16', (text) => utf16(text).swap16()],
+    ['tabs', (text) => text.replaceAll(',', '\t')],
     ['line feeds', (text) => text.replaceAll('\r', '')],
     ['a line above the header', (text) => semicolons(text).replace('time', 'sep=;\r\ntime')],
     ['a further column', (text) => text.replace(/time,|Z,/g, '$&,')],
@@ -69,6 +67,14 @@ describe('a log that a spreadsheet has saved', () => {
       for (const lines of [first, second, second]) appendChanges(folder, lines);
       expect(read()).toEqual(Buffer.from(save(original + second)));
     }
+  });
+
+  test('continues in UTF-8 if it is in UTF-16', () => {
+    appendChanges(folder, first);
+    const original = String(read());
+    write(Buffer.from(original, 'utf16le'));
+    appendChanges(folder, second);
+    expect(String(read())).toBe(original + second);
   });
 
   test.each<[string, (text: string) => string | Buffer]>([

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 
 import { parse } from 'csv-parse/sync';
 
-import { encodingOf, encodingProblem } from '#kit/decode-text';
+import { decodeExactly, encodingProblem } from '#kit/decode-text';
 import { compareRows } from '#teach/class/changes';
-import { type Cell, csvLines, csvText } from '#teach/class/csv';
+import { type Cell, csvLines, csvText, findHeader } from '#teach/class/csv';
 import { nameWithId } from '#teach/class/describe';
 import { matchRows } from '#teach/class/match-rows';
 import { gradeOf } from '#teach/class/personal-grades';
@@ -110,7 +110,6 @@ function personalScores(rows: readonly (SubmissionResult | undefined)[]): ScoreH
 interface SavedLog {
   /** With its byte-order mark and its own line ends. */
   readonly text: string;
-  readonly encoding: ReturnType<typeof encodingOf>;
   readonly delimiter: string;
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
@@ -126,24 +125,28 @@ export function checkChangeLog(folder: string): void {
 
 function readLog(file: string): SavedLog {
   const bytes = readStoredText(file, NEW_LOG) === undefined ? Buffer.from(csvText([HEADER])) : readFileSync(file);
-  if (encodingProblem(bytes) !== undefined)
-    throw new DamagedFile(file, 'it is not UTF-8', 'open it in your spreadsheet and save it as "CSV UTF-8"');
-  const encoding = encodingOf(bytes);
-  const text = new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
+  const problem = encodingProblem(bytes);
+  if (problem !== undefined) throw new DamagedFile(file, problem, 'in a spreadsheet, choose "CSV UTF-8"');
+  const text = decodeExactly(bytes, { isVerbatim: true });
   const lines = text.split(/\r\n?|\n/);
-  for (const [i, line] of lines.entries())
-    for (const delimiter of [',', ';', '\t', '|']) {
-      const columns = line.split(delimiter).map(columnName);
-      if (!HEADER.every((name) => columns.includes(name))) continue;
-      try {
-        const table = lines.slice(i).join('\n');
-        const [header, ...rows] = parse(table, { delimiter, bom: true, relax_column_count: true, relax_quotes: true });
-        return { text, encoding, delimiter, columns: header!.map(columnName), rows };
-      } catch {
-        throw new DamagedFile(file, 'a quotation mark is not closed', NEW_LOG);
-      }
-    }
-  throw new DamagedFile(file, `it has no header with the columns ${HEADER.join(', ')}`, NEW_LOG);
+  const { index = 0, delimiter = ',' } =
+    findHeader(lines, (cell) => HEADER.find((name) => name === columnName(cell))) ?? {};
+  let table: string[][];
+  try {
+    table = parse(lines.slice(index).join('\n'), {
+      delimiter,
+      bom: true,
+      relax_column_count: true,
+      relax_quotes: true,
+    });
+  } catch {
+    throw new DamagedFile(file, 'a quotation mark is not closed', NEW_LOG);
+  }
+  const [header = [], ...rows] = table;
+  const columns = header.map(columnName);
+  if (!HEADER.every((name) => columns.includes(name)))
+    throw new DamagedFile(file, `it has no header with the columns ${HEADER.join(', ')}`, NEW_LOG);
+  return { text, delimiter, columns, rows };
 }
 
 function columnName(cell: string): string {
@@ -176,13 +179,8 @@ export function appendChanges(folder: string, lines: string): void {
   );
   const lineEnd = /\r\n?|\n/.exec(log.text)?.[0] ?? '\r\n';
   const earlier = /[\r\n]$/.test(log.text) ? log.text : log.text + lineEnd;
-  writeWhole(file, encode(earlier + csvLines(rows, log.delimiter, lineEnd), log.encoding));
-}
-
-function encode(text: string, encoding: SavedLog['encoding']): Buffer {
-  if (encoding === 'utf-16le') return Buffer.from(text, 'utf16le');
-  if (encoding === 'utf-16be') return Buffer.from(text, 'utf16le').swap16();
+  const text = earlier + csvLines(rows, log.delimiter, lineEnd);
   // Without a byte-order mark, Excel shows only ASCII correctly.
   const needsMark = !text.startsWith('\ufeff') && /\P{ASCII}/u.test(text);
-  return Buffer.from(needsMark ? `\ufeff${text}` : text);
+  writeWhole(file, needsMark ? `\ufeff${text}` : text);
 }

@@ -47,11 +47,53 @@ test.each([
   ['UTF-8', 'M\xc3\xbcller', 'Müller'],
   ['decomposed UTF-8', 'Mu\xcc\x88ller', 'Müller'],
   ['CP437', 'M\x81ller', 'Müller'],
-  ['Shift-JIS, where a second byte is a backslash', '\x94\xad\x95\x5c/a', '発表/a'],
-  ['GBK', '\xd5\xc5\xce\xb0', '张伟'],
 ])('a name without the flag for UTF-8 is read as %s', async (_, raw, name) => {
   const placeholder = '~'.repeat(raw.length);
   expect(await pathIn(patched(zip({ [placeholder]: '' }), placeholder, raw))).toBe(name);
+});
+
+/** A zip file whose names have these bytes, without the flag for UTF-8. */
+function zipWithRawNames(files: Readonly<Record<string, string>>): Buffer {
+  const placeholder = (name: string, i: number): string => String(i).padEnd(name.length, '~');
+  const entries = Object.entries(files);
+  const bytes = zip(Object.fromEntries(entries.map(([name, text], i) => [placeholder(name, i), text])));
+  return entries.reduce((result, [name], i) => patched(result, placeholder(name, i), name), bytes);
+}
+
+const [ZHANG_WEI, LI_NA] = ['\xd5\xc5\xce\xb0', '\xc0\xee\xc4\xc8'];
+const inFolder = (name: string, version: string): Record<string, string> =>
+  Object.fromEntries([API, STORAGE].map((file) => [`${name}/lab1/${file}`, work(version)]));
+
+test.each([
+  ['GBK', ZHANG_WEI],
+  ['Shift-JIS, where a second byte is a backslash', '\x95\x5c\x8e\xa6'],
+  ['CP437', 'M\x81ller'],
+  ['UTF-8 without the flag, as on macOS', 'Mu\xcc\x88ller'],
+])('a folder whose name is in %s stays one folder, and its work is graded', async (_, name) => {
+  const bytes = zipWithRawNames(inFolder(name, 'new'));
+  expect((await pathIn(bytes)).split('/').slice(1)).toEqual(['lab1', API]);
+  expect(outcome(await folder.handIn({ 'a.zip': bytes }))).toBe('new,new');
+});
+
+test('two names that cannot be decoded stay two folders', async () => {
+  folder.write({ 'class.zip': zipWithRawNames({ ...inFolder(ZHANG_WEI, 'new'), ...inFolder(LI_NA, 'old') }) });
+  const target = join(folder.path, 'class');
+  await unpackDownload(join(folder.path, 'class.zip'), target, new DownloadAllowances());
+  const outcomes = [];
+  for (const name of readdirSync(target)) outcomes.push(outcome(await folder.read([`class/${name}`])));
+  expect(outcomes.sort()).toEqual(['new,new', 'old,old']);
+});
+
+test.each([
+  ['CP437', 'größe', 'gr\x94\xe1e', undefined],
+  ['GBK', '张伟', ZHANG_WEI, 'unreadable'],
+])('an imported file whose name is in %s is found, or the hand-in gets no grade', async (_, name, raw, state) => {
+  const files = {
+    ...inFolder('kv', 'new'),
+    [`kv/lab1/${API}`]: `${work('new')}\nimport './${name}';`,
+    [`kv/lab1/${raw}.ts`]: 'export {};',
+  };
+  expect((await folder.handIn({ 'a.zip': zipWithRawNames(files) })).problem?.state).toBe(state);
 });
 
 test("Info-ZIP's field for a Unicode path replaces the name", async () => {

@@ -7,12 +7,12 @@ import { Unreadable } from '#teach/hand-in/unreadable';
 
 import { type ArchiveEntry, PackageFolders, damaged, namesOf, withoutPackages } from './entry';
 import type { StoredBytes } from './spool';
-import { zipNames } from './zip-names';
+import { zipName } from './zip-names';
 
 export interface ZipOptions {
   /** Counts the bytes that are decompressed. */
   readonly bytes: Allowance;
-  /** Is called for each entry that is listed, before the encoding of the names is known. */
+  /** Is called for each entry that is listed, before its name is decoded. */
   count(names: readonly string[]): void;
   /** Is called for each entry of a `node_modules/` that is left out. */
   skip(): void;
@@ -57,7 +57,7 @@ export async function readZip(source: StoredBytes, options: ZipOptions): Promise
       options.count(namesOf(extras.length > EXTRA_BYTES_USUAL ? path + extras : path));
       entries.push(entry);
     }
-    const paths = zipNames(entries);
+    const paths = entries.map(zipName);
     return entries.map((entry, i) =>
       withoutPackages({
         names: namesOf(paths[i]!),

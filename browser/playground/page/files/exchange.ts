@@ -1,6 +1,6 @@
 import { strToU8, unzipSync, zipSync } from 'fflate';
 
-import { NotText, decodeText, tryDecode } from '#kit/decode-text';
+import { NotText, decodeText, encodingProblem } from '#kit/decode-text';
 
 import type { Files } from '../../program/interface';
 import type { Destination } from './replace-files';
@@ -36,9 +36,9 @@ export async function readFolder(selected: readonly File[]): Promise<Files> {
 /** @throws if a file would lose characters, because the playground may later save it over the original */
 function decoded(files: ReadonlyMap<string, Uint8Array>): Files {
   const texts = [...files].map(([path, bytes]) => {
-    const { text, problem } = tryDecode(bytes);
+    const problem = encodingProblem(bytes);
     if (problem !== undefined) throw new Error(`labs/${path} cannot be read: ${problem}.`);
-    return [path, text] as const;
+    return [path, decodeText(bytes)] as const;
   });
   return Object.fromEntries(texts);
 }
