@@ -1,8 +1,5 @@
 /** Turns the bytes of a file that a person saved into text. The encoding is UTF-8, or UTF-16 with a byte-order mark. */
-import type * as Encoding from '@exodus/bytes/encoding-lite.js' with { 'resolution-mode': 'import' };
-
-// The package is an ES module. Node can require it, but TypeScript refuses an `import` of it in a CommonJS file.
-const { getBOMEncoding, legacyHookDecode } = require('@exodus/bytes/encoding-lite.js') as typeof Encoding;
+import { getBOMEncoding, legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 
 /** Bytes that are not text in one of these encodings. The message says how to save the file. */
 export class NotText extends Error {

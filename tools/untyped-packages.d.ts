@@ -1,4 +1,4 @@
-// What our JavaScript files use of packages that have no declarations.
+// What we use of packages that have no declarations, or none that fit.
 
 declare module 'core-js/modules/*' {}
 
@@ -20,4 +20,10 @@ declare module 'jest-light-runner' {
       onFailure: (test: unknown, error: Partial<Error> | undefined) => void,
     ): Promise<void>;
   }
+}
+
+// Node can require this ES module. But with `"module": "node16"`, TypeScript refuses its own types in a CommonJS file.
+declare module '@exodus/bytes/encoding-lite.js' {
+  export function getBOMEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | null;
+  export function legacyHookDecode(bytes: Uint8Array): string;
 }
