@@ -67,3 +67,27 @@ const KINDS = new Map(
 export function kindOf(header: string): ColumnKind | undefined {
   return KINDS.get(wordsOf(header).join(''));
 }
+
+/** A title or other text may precede the header, which must be in these first lines. */
+export const HEADER_LINES_MAX = 30;
+
+/**
+ * Finds the line and the delimiter that give the most known headers. So Excel's line `sep=;` is like any title. The
+ * option `delimiter_auto` of csv-parse skips no title, and fails on letters outside of ASCII.
+ *
+ * @param meaningOf tells what the column with this header contains, if the header is known
+ */
+export function findHeader(
+  lines: readonly string[],
+  meaningOf: (header: string) => string | undefined,
+): { readonly index: number; readonly delimiter: string } | undefined {
+  let best = { index: 0, delimiter: ',', known: 0, columns: 0 };
+  for (const [index, line] of lines.slice(0, HEADER_LINES_MAX).entries())
+    for (const delimiter of [',', ';', '\t', '|']) {
+      const cells = line.split(delimiter);
+      const known = new Set(cells.map(meaningOf).filter((kind) => kind !== undefined)).size;
+      const isWider = index === best.index && known === best.known && cells.length > best.columns;
+      if (known > best.known || isWider) best = { index, delimiter, known, columns: cells.length };
+    }
+  return best.known > 0 ? best : undefined;
+}

@@ -2,9 +2,8 @@
 import { CsvError, parse } from 'csv-parse/sync';
 
 import { NotText, decodeExactly } from '#kit/decode-text';
-import { HEADER_LINES_MAX, findHeader } from '#teach/class/csv';
 
-import { kindOf } from './headers';
+import { HEADER_LINES_MAX, findHeader, kindOf } from './headers';
 
 export interface TableRow {
   /** The line of the file on which the row ends, from 1. */

@@ -6,12 +6,13 @@ import { parse } from 'csv-parse/sync';
 
 import { decodeExactly, encodingProblem } from '#kit/decode-text';
 import { compareRows } from '#teach/class/changes';
-import { type Cell, csvLines, csvText, findHeader } from '#teach/class/csv';
+import { type Cell, csvLines, csvText } from '#teach/class/csv';
 import { nameWithId } from '#teach/class/describe';
 import { matchRows } from '#teach/class/match-rows';
 import { gradeOf } from '#teach/class/personal-grades';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import { withHandPoints } from '#teach/course/work-score';
+import { findHeader } from '#teach/gradebook/headers';
 import { DamagedFile, readStoredText, writeWhole } from '#teach/stored/stored-files';
 
 export const CHANGE_LOG = 'changes.csv';
