@@ -16,6 +16,7 @@ import { INSPECT } from './serve/inspection-service';
 import { startStoreServer } from './serve/serve';
 import { SchedulerAccess } from '#server/connect/scheduler-access';
 import { OtherStores } from '#server/supervisor/other-stores';
+import { askStores } from '#server/supervisor/recovery/survey';
 
 const [A, B] = ['a'.repeat(16), 'b'.repeat(16)];
 const OLD = `upgraded-${A}`;
@@ -154,6 +155,15 @@ test('the status names a store that is too old, and does not use its answer', as
   expect(await others.inspect(1, new ClusterIdentity(A))).toBeUndefined();
   const message = expect.stringContaining(`store 1 at ${address} is refused: a store older than TypeKV 0.10.0`);
   expect(others.all()).toMatchObject([{ problem: { kind: 'blocked', message } }]);
+});
+
+test('a recovery is refused while a store that is too old still runs', async () => {
+  const record = { addresses: new Map([[1, await serve(A)]]), initialized: new Set([1]) };
+  const asking = askStores([{ directory: 'data', record, cluster: A }] as never, {
+    readable: [],
+    unreadable: new Map(),
+  });
+  await expect(asking).rejects.toThrow(/older than TypeKV 0\.10\.0.*Nothing was changed/);
 });
 
 test.each([
