@@ -2,7 +2,7 @@
  * Goal: the package `typekv-client` is all that a program needs. Method: install it alone in an empty project, and run
  * the documented examples against a real cluster.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -10,6 +10,7 @@ import { compilerCommand } from '#grader/run/compiler';
 import * as client from '#server/connect/connect';
 import { freePorts } from '#server/supervisor/free-ports';
 import { packClient } from '#tools/package/client-package';
+import { PROGRAMS } from '#tools/release/releases';
 
 import { missingNamedFiles } from '../cli/testing/named-files';
 import { TYPEKV_OF_CHECKOUT, UserFolder, pageScripts } from '../cli/testing/user-folder';
@@ -29,13 +30,24 @@ afterAll(async () => {
   rmSync(project.path, { recursive: true });
 });
 
+async function compile(files: string): Promise<void> {
+  const compiler = compilerCommand().map((word) => `"${word}"`);
+  await project.output(`${compiler.join(' ')} --strict --target es2022 --module nodenext ${files}`);
+}
+
 test('the example of the page type-checks in strict mode, and runs as an ES module and with CommonJS', async () => {
   const { code, output } = pageScripts().find(({ file }) => file === 'scripts/transfer.ts')!;
   // The compiler turns the first file into an ES module, and the second into a CommonJS module.
   for (const name of ['transfer.mts', 'transfer.cts']) project.write(name, code.replace("'typekv'", "'typekv-client'"));
-  const compiler = compilerCommand().map((word) => `"${word}"`);
-  await project.output(`${compiler.join(' ')} --strict --target es2022 --module nodenext transfer.mts transfer.cts`);
+  await compile('transfer.mts transfer.cts');
   for (const name of ['transfer.mjs', 'transfer.cjs']) expect(await project.output(`node ${name}`)).toBe(output);
+});
+
+test('the example of the latest release compiles and runs', async () => {
+  const code = readFileSync(join(PROGRAMS, 'examples/transfer.ts'), 'utf8');
+  project.write('released.mts', code.replace("'typekv'", "'typekv-client'"));
+  await compile('released.mts');
+  expect(await project.output('node released.mjs')).toBe('alice 40\nbob 60\n');
 });
 
 test('the example of its README runs', async () => {
