@@ -158,7 +158,7 @@ test.each<[Partial<TestFailure>, boolean]>([
 });
 
 test('the summary names each violated safety property once, and says nothing about safety otherwise', () => {
-  const tests = ['lab1/delete', 'lab2b/crashes'].map((id) => failed(id, { rule: 'linearizability' }));
+  const tests = ['lab1/delete', 'lab2b/crashes'].map((id) => failed(id, { rule: 'linearizability', unsafe: true }));
   expect(print(tests).trimEnd().split('\n').slice(-2)).toEqual([
     'This solution is unsafe. A run has violated: linearizability.',
     'The test lab1/delete shows the harm.',

@@ -1,10 +1,10 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { breaksCourseRule } from '#harness/verdict/course-rules';
-import { type Verdict, violation } from '#harness/verdict/verdict';
+import { violation } from '#harness/verdict/verdict';
 
 import { describeUnsafe, showsHarm, unsafeProperties } from './unsafe';
 
-const failed = (id: string, rule: string, verdict: Verdict = 'violation') => ({ id, verdict, failure: { rule } });
+const failed = (id: string, rule: string) => ({ id, verdict: 'violation' as const, failure: { rule, unsafe: true } });
 
 test('each violated safety property is listed once, in the order of the tests', () => {
   const tests = [
@@ -45,33 +45,5 @@ describe('what the check has seen decides', () => {
     expect(unsafeProperties(tests)).toEqual(['prewrite']);
     expect(describeUnsafe(tests)).toEqual([expect.stringContaining('lab4b/commit-refused')]);
     expect(describeUnsafe(tests.slice(0, 1))).toEqual([]);
-  });
-});
-
-describe('stored results without the field unsafe keep their verdict', () => {
-  test.each([
-    ['a slow solution', failed('lab2ab/simulated-replication', 'pipelining')],
-    ['a run that is stuck', failed('lab2b/crashes', 'liveness', 'stuck')],
-    ['a test without a verdict', failed('lab2b/crashes', 'linearizability', 'unknown')],
-    ['a scripted test that may only expect an earlier commit', failed('lab2ab/conflicts', 'commit')],
-    ['a scripted test that may only find an open reader', failed('lab2b/applied-with-index', 'applied state')],
-    ["an instructor's own property of the same name", failed('bank/transfers', 'commit')],
-    [
-      'a broken rule of this course, which other systems do not have,',
-      {
-        ...failed('lab2ab/simulated-replication', 'commit'),
-        failure: { rule: 'commit', cause: { kind: 'course rule' as const, name: 'noCommitByAll' } },
-      },
-    ],
-  ])('%s is not called unsafe', (_, outcome) => {
-    expect(unsafeProperties([outcome])).toEqual([]);
-  });
-
-  test('in a simulation, a wrong commit is unsafe', () => {
-    expect(unsafeProperties([failed('lab2ab/simulated-replication', 'commit')])).toEqual(['commit']);
-  });
-
-  test('a free run is a simulation too', () => {
-    expect(unsafeProperties([failed('lab2b/free-run-3-1', 'commit')])).toEqual(['commit']);
   });
 });

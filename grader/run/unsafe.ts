@@ -3,31 +3,29 @@ import type { GradedTest } from '#grader/catalogue/graded-test';
 import type { Cause } from '#harness/verdict/cause';
 import type { Failure, Verdict } from '#harness/verdict/verdict';
 
-import { hasSafetyName } from './safety-names';
+import { IN_ANY_TEST } from './safety-names';
 
 /** The fields that the results of a grade and of a class have in common. */
 interface Outcome {
   readonly id: string;
   readonly verdict: Verdict;
-  readonly failure?: { readonly rule: string; readonly cause?: Cause; readonly unsafe?: boolean };
+  readonly failure?: { readonly rule: string; readonly unsafe?: boolean };
 }
 
 /** Whether a failure of this test shows harm. The failed check decides that: see `Diagnosis.unsafe`. */
 export function showsHarm(test: GradedTest, { verdict, property, cause, unsafe }: Failure): boolean {
   if (verdict !== 'violation' || isCourseRule(cause)) return false;
   const isOfInstructor = test.origin !== undefined;
-  return isOfInstructor ? hasSafetyName(test.id, property) : unsafe === true;
+  return isOfInstructor ? IN_ANY_TEST.has(property) : unsafe === true;
 }
 
 /** Code that breaks a rule of this course is correct in another system. */
-function isCourseRule(cause: Cause | undefined): boolean {
+export function isCourseRule(cause: Cause | undefined): boolean {
   return cause?.kind === 'course rule';
 }
 
-function isUnsafe({ id, verdict, failure }: Outcome): boolean {
-  if (verdict !== 'violation' || failure === undefined) return false;
-  // Results of version 0.6.0 and earlier have no field `unsafe`. They keep the verdict of their version.
-  return failure.unsafe ?? (!isCourseRule(failure.cause) && hasSafetyName(id, failure.rule));
+function isUnsafe({ verdict, failure }: Outcome): boolean {
+  return verdict === 'violation' && failure?.unsafe === true;
 }
 
 /** The properties whose violations show harm: each once, in the order of the tests. */

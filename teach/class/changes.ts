@@ -1,4 +1,5 @@
 import { VERSION } from '#grader/version';
+import { withPlatformId } from '#teach/stored/convert-class';
 
 import { withDistinctNames } from './describe';
 import { matchRows } from './match-rows';
@@ -82,7 +83,7 @@ export function changesSince(earlier: ClassResults, now: ClassResults): readonly
 }
 
 function handedIn({ submissions }: ClassResults): readonly SubmissionResult[] {
-  return submissions.filter(({ state }) => state !== 'missing');
+  return submissions.filter(({ state }) => state !== 'missing').map(withPlatformId);
 }
 
 function isChange({ kind, hasOtherFiles, before, after, states, scores, gained, lost }: SubmissionChange): boolean {

@@ -9,13 +9,13 @@ import { visibleTexts } from '#kit/visible-text';
 import { removeFolder, removeIfEmpty, removeIfExists, replaceFile, writeFiles } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
 import { makeFolder } from '#server/system/make-folder';
-import { CLASS_TIMES, FINISHED_GRADE, ROW_KEY, WRITTEN_FILES } from '#teach/stored/class-shapes';
+import { CLASS_TIMES, FINISHED_GRADE, ROW_KEY, type StoredResults, WRITTEN_FILES } from '#teach/stored/class-shapes';
 import { type FolderUse, refuseForeignFolder } from '#teach/stored/folder-lock';
 import { DamagedFile, readStoredJson, writeWhole } from '#teach/stored/stored-files';
 
 import { filesOfRelease, moveAside, removeFiles, syncFoldersOf } from './own-files';
 import { CLASS_FILE, FINISHED, readClassFile, recordPath } from './read-results';
-import type { ClassResults, ClassTimes, SubmissionResult, SubmissionTimes } from './results';
+import type { ClassTimes, SubmissionResult, SubmissionTimes } from './results';
 import type { SubmissionHead } from './submission-result';
 
 /** A submission that is done. */
@@ -190,7 +190,7 @@ export class ClassFolder {
    * Writes `class.json` and the staged files, and removes TypeKV's files that show earlier results. It can be repeated
    * after an interruption at any point.
    */
-  writeClass(results: ClassResults, staged: StagedRun = this.stagedRun()): void {
+  writeClass(results: StoredResults, staged: StagedRun = this.stagedRun()): void {
     const rows = new Map(results.submissions.map((row) => [row.key, row]));
     const file = join(this.path, CLASS_FILE);
     for (const name of listNames(this.path))

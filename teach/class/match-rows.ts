@@ -4,12 +4,9 @@ import type { SubmissionResult } from './results';
 
 type Row = SubmissionResult;
 
-/** Matches the student's id in a file name of Canvas or Moodle. */
-const ID_IN_SOURCE = /_(\d+)_(?:\d+_|assignsubmission_)/;
-
 /** What can identify a student, the most reliable first. */
 const MARKS: readonly ((row: Row) => string | undefined)[] = [
-  platformId,
+  ({ id }) => id,
   ({ email }) => email?.toLowerCase(),
   ({ repository }) => repository?.address,
   ({ source }) => source,
@@ -35,15 +32,9 @@ export function matchRows(earlier: readonly Row[], now: readonly Row[]): Readonl
   return matches;
 }
 
-/** Results of earlier versions have no account and no id, but their source often contains the id. */
-export function platformId({ id, account, source }: Row): string | undefined {
-  return id ?? (account === undefined ? ID_IN_SOURCE.exec(source)?.[1] : undefined);
-}
-
 function areDifferentPeople(one: Row, other: Row): boolean {
   if (areGroupAndStudent(one, other)) return true;
-  const [oneId, otherId] = [platformId(one), platformId(other)];
-  if (oneId !== undefined && otherId !== undefined) return oneId !== otherId;
+  if (one.id !== undefined && other.id !== undefined) return one.id !== other.id;
   return one.login !== undefined && other.login !== undefined && one.login.toLowerCase() !== other.login.toLowerCase();
 }
 

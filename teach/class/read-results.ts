@@ -3,7 +3,8 @@ import { dirname, join } from 'node:path';
 
 import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
-import { CLASS_RESULTS } from '#teach/stored/class-shapes';
+import { CLASS_RESULTS, type StoredResults } from '#teach/stored/class-shapes';
+import { convertResults } from '#teach/stored/convert-class';
 import { readStoredJson } from '#teach/stored/stored-files';
 
 import type { ClassResults } from './results';
@@ -42,10 +43,10 @@ export function readClassResults(option: string, file: string): ClassResults {
     );
   const results = readClassFile(file);
   if (results === undefined) throw new UsageError(`${option} ${file}: there is no such file.`);
-  return results;
+  return convertResults(results);
 }
 
 /** Only for the commit itself, which reads the file while it is unfinished. */
-export function readClassFile(file: string): ClassResults | undefined {
+export function readClassFile(file: string): StoredResults | undefined {
   return readStoredJson(file, CLASS_RESULTS, 'grade the class into a new folder');
 }

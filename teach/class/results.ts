@@ -11,7 +11,7 @@ import type { Identity, Platform, PlatformDeadline } from './downloads/student';
 
 /**
  * The results of a class, as `npx typekv class` writes them to `class.json` in its output folder. Within schema 1,
- * fields may be added but are never changed. Results of earlier versions lack the optional fields.
+ * fields may be added but are never changed. A file that an earlier version has written lacks the fields that were added since.
  *
  * Two runs with the same submissions, options and TypeKV version write the same bytes. Timings, which differ from run
  * to run, are in `times.json`. All names and messages are untrusted text: escape them for the format in which you
@@ -20,8 +20,8 @@ import type { Identity, Platform, PlatformDeadline } from './downloads/student';
 export interface ClassResults {
   /** The version of this format. */
   readonly schema: 1;
-  /** The version of the TypeKV that graded. Results of version 0.1.0 do not have it. */
-  readonly version?: string;
+  /** The version of the TypeKV that graded. */
+  readonly version: string;
   /** What was graded, and with which seeds. */
   readonly options: ClassOptions;
   /** The sum of the points of all tests. */
@@ -31,7 +31,7 @@ export interface ClassResults {
   /** The results of all submissions, sorted by their keys. */
   readonly submissions: readonly SubmissionResult[];
   /** The input files that belong to no submission. Those that may be someone's work are ambiguous. */
-  readonly account?: readonly FileAccount[];
+  readonly account: readonly FileAccount[];
   /** The highest `score`. Only with a course file. */
   readonly possibleScore?: number;
   /** What the instructor must correct or add in the course file. Only with a course file. */
@@ -253,7 +253,7 @@ export interface SubmissionFailure {
   readonly rule: string;
   /** How it was violated. */
   readonly message: string;
-  /** Whether the run has shown harm. Present only for a violation that version 0.7.0 or a later one has found. */
+  /** Whether the run has shown harm. Present only for a violation. */
   readonly unsafe?: boolean;
   /** The function that broke a promise of its doc comment, and what it did. Present only if one is known. */
   readonly clause?: string;

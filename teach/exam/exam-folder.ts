@@ -13,21 +13,21 @@ import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import { copyFiles, removeFolder } from '#server/system/files';
 import { withSlashes } from '#server/system/paths';
+import { convertSheet } from '#teach/stored/convert-sheet';
 import type { FolderUse } from '#teach/stored/folder-lock';
 import { type Check, count, fields, flag, list, number, oneOf, optional, text } from '#grader/shapes';
 import { DamagedFile, readStoredJson, readStoredText, writeWhole } from '#teach/stored/stored-files';
 
 import { KEY_PLACE, isExam } from './check-exam';
 import type { Examinee } from './examinees';
-import { releasedPoints } from './scales';
 
 /** The sheet and the key of one person, as data. */
 export interface PreparedSheet {
   /** A hash of the code and the options from which they were made. */
   readonly inputs: string;
-  /** The same hash without the passing parts, and the version that made the sheet. Versions up to 0.5.0 lack them. */
+  /** The same hash without the passing parts, and the version that made the sheet. See `hasCodeOf`. */
   readonly origin?: { readonly code: string; readonly version: string };
-  /** Whom its pages name, and their highest score. Missing before they are written, and in versions up to 0.5.0. */
+  /** Whom its pages name, and their highest score. Missing before they are written. */
   readonly pages?: Addressee & { readonly points: number };
   readonly content: SheetContent;
   /** See `renderKey`. */
@@ -133,8 +133,9 @@ export class ExamFolder {
   }
 
   /** The sheet that an earlier run has recorded. */
-  saved({ key }: Examinee): PreparedSheet | undefined {
-    return readSheet(this.path, key);
+  saved(examinee: Examinee): PreparedSheet | undefined {
+    const sheet = readSheet(this.path, examinee.key);
+    return sheet && convertSheet(sheet, examinee, () => this.text(`keys/${examinee.key}.html`));
   }
 
   /** Records a sheet, after the files that its key needs. */
@@ -193,10 +194,8 @@ export class ExamFolder {
   private writeOwnPages(examinee: Examinee, sheet: PreparedSheet): number {
     const { key, name, team } = examinee;
     const { content, commands, pages } = sheet;
-    const [storedSheet, storedKey] = [this.text(`sheets/${key}.html`), this.text(`keys/${key}.html`)];
-    const isRenamed = pages !== undefined && (pages.name !== name || pages.team !== team);
-    if (storedSheet !== undefined && storedKey !== undefined && !isRenamed)
-      return pages?.points ?? releasedPoints(storedKey);
+    const areWritten = ['sheets', 'keys'].every((folder) => this.text(`${folder}/${key}.html`) !== undefined);
+    if (areWritten && pages?.name === name && pages.team === team) return pages.points;
     const commandCount = content.kind === 'questions' ? content.questions.length : 0;
     if (!isExam(content, this.parts) || commands.length !== commandCount)
       throw new DamagedFile(join(this.path, RECORDS, `${key}.json`), 'its questions are incomplete', NEW_SHEET);

@@ -12,6 +12,7 @@ import { fromStored, toStored } from '#teach/class/jobs/class-options';
 import { type JobQueue, encodeFiles } from '#teach/class/jobs/job';
 import type { ClassOptions, SubmissionResult, SubmissionState } from '#teach/class/results';
 import { hashOfFiles } from '#teach/hand-in/part-files';
+import { hasCodeOf } from '#teach/stored/convert-sheet';
 
 import { isExam } from './check-exam';
 import type { ExamFolder, PreparedSheet, SheetOutcome } from './exam-folder';
@@ -39,9 +40,6 @@ export interface SheetSettings {
 
 /** How many seeds are tried for a member of a team, until the questions differ from those of the partners. */
 const ATTEMPTS_MAX = 4;
-
-/** `hasSameCode` tries all combinations of at most this many parts. */
-const COMBINED_PARTS_MAX = 16;
 
 /** Prepares the sheets of a student, or of all members of a team. */
 export async function prepareSheets(row: SubmissionResult, settings: SheetSettings): Promise<readonly SheetOutcome[]> {
@@ -129,18 +127,9 @@ class RowPreparation {
    * questions of an earlier version, because they may have been printed.
    */
   private isOnlyUpgraded(saved: PreparedSheet): boolean {
-    return saved.content.kind === 'questions' && saved.origin?.version !== VERSION && this.hasSameCode(saved);
-  }
-
-  private hasSameCode({ origin, inputs }: PreparedSheet): boolean {
-    if (origin !== undefined) return origin.code === this.inputsWith([]);
-    // Versions up to 0.5.0 hashed the code only together with the parts that passed, so we try each choice of parts.
-    const all = this.settings.selection.parts.map(({ name }) => name);
-    const passes = (part: string, i: number, flipped: number): boolean =>
-      this.completeParts.includes(part) !== ((flipped >> i) % 2 === 1);
-    for (let flipped = 0; flipped < 2 ** Math.min(all.length, COMBINED_PARTS_MAX); flipped++)
-      if (this.inputsWith(all.filter((part, i) => passes(part, i, flipped))) === inputs) return true;
-    return false;
+    if (saved.content.kind !== 'questions' || saved.origin?.version === VERSION) return false;
+    const parts = { all: this.settings.selection.parts.map(({ name }) => name), passing: this.completeParts };
+    return hasCodeOf(saved, (passing) => this.inputsWith(passing), parts);
   }
 
   /** Why there are no questions, if the results of the class say so already. */

@@ -5,14 +5,6 @@ import { visibleText } from '#kit/visible-text';
 import type { Examinee } from './examinees';
 
 /**
- * The highest score of a key from a version that did not record it. Keys of version 0.5.0 have a box for the score.
- * Earlier ones show no points, and their manual gave 2 points per question.
- */
-export function releasedPoints(key: string): number {
-  return key.includes('<div class="marking">') ? 30 : 6;
-}
-
-/**
  * What the examiner must know about the scales; `undefined` if all sheets have the one that the manual describes.
  * @param points the highest score of each sheet with questions
  */

@@ -45,7 +45,7 @@ export function readLab(source: OwnLabSource, folder: string, imported: readonly
  *
  * @param isNamed whether the page names a file
  */
-export function stubsOf(
+function stubsOf(
   source: OwnLabSource,
   given: readonly string[],
   isNamed: (path: string) => boolean,

@@ -8,19 +8,18 @@ import { createHash } from 'node:crypto';
 import { sourcesIn } from '#cli/debug/solution-files';
 import type { Course } from '#grader/catalogue/course';
 import type { OwnLab, OwnLabSource } from '#grader/catalogue/own-labs';
-import type * as ReleasedStubsFile from '#teach/labs/released-stubs';
 
-/** What a folder of results remembers of the instructor's tests. Both are missing if there were none. */
+/** What a folder of results remembers of the instructor's tests. Both hashes are missing if there were none. */
 export interface StoredOwnTests {
   readonly ownTestsHash?: string | undefined;
-  /** Versions up to 0.5.0 did not record it. */
   readonly ownSourcesHash?: string | undefined;
+  /** Whether other stubs could be the only reason for another `ownTestsHash`, and no `ownSourcesHash` tells. */
+  readonly mayHaveOtherStubs?: boolean;
 }
 
 export function hasSameOwnTests(stored: StoredOwnTests, course: Course): boolean {
   if (stored.ownTestsHash === ownTestsHash(course)) return true;
-  if (stored.ownSourcesHash !== undefined) return stored.ownSourcesHash === ownSourcesHash(course);
-  return releasedTestFiles(course).some((files) => hashOf(files) === stored.ownTestsHash);
+  return stored.ownSourcesHash !== undefined && stored.ownSourcesHash === ownSourcesHash(course);
 }
 
 /** Identifies the tests and the stubs; `undefined` if there are none. */
@@ -31,17 +30,6 @@ export function ownTestsHash(course: Course): string | undefined {
 /** Identifies the tests, and the solutions from which the stubs are made. It does not depend on TypeKV. */
 export function ownSourcesHash(course: Course): string | undefined {
   return hashOf(decidingFiles(course, (lab) => sourcesIn(sourceOf(lab, course).solution)));
-}
-
-/** The tests with the stubs of version 0.5.0, and with those of version 0.4.0. */
-export function releasedTestFiles(course: Course): (object | undefined)[] {
-  const earlierStubs = (lab: OwnLab): object => {
-    // Loaded only here, because the generator of stubs is large.
-    // eslint-disable-next-line @typescript-eslint/no-require-imports
-    const { releasedStubs } = require('#teach/labs/released-stubs') as typeof ReleasedStubsFile;
-    return releasedStubs(lab, sourceOf(lab, course), course.files!.sources);
-  };
-  return [decidingFiles(course, ({ stubs }) => stubs), decidingFiles(course, earlierStubs)];
 }
 
 /**

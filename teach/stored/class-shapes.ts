@@ -182,7 +182,10 @@ const options = fields<Results.ClassOptions>({
   test: optional((value) => text(value) || texts(value)),
 });
 
-const results = fields<Results.ClassResults>({
+/** `class.json` before `convertResults`. */
+export type StoredResults = Omit<Results.ClassResults, 'version' | 'account'> & Partial<Results.ClassResults>;
+
+const results = fields<StoredResults>({
   schema: oneOf(1),
   version: maybeText,
   options,
@@ -201,7 +204,7 @@ const results = fields<Results.ClassResults>({
   assignment: optional(fields({ name: text, ownTestsHash: maybeText })),
 });
 
-export const CLASS_RESULTS = withRule<Results.ClassResults>(
+export const CLASS_RESULTS = withRule<StoredResults>(
   results,
   'possibleScore',
   ({ possibleScore, submissions }) =>

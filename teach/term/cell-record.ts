@@ -32,7 +32,7 @@ export interface CellRecord {
 
 /** A hand-in, with when it was read and how it was graded. */
 export interface Reading extends OwnedRow {
-  /** In milliseconds since 1970. Versions up to 0.3.0 did not record it. */
+  /** In milliseconds since 1970. Missing if the folder has not recorded it. */
   readonly readAt?: number;
   readonly grading: Grading;
 }
@@ -53,7 +53,7 @@ export function readingOf(handIn: OwnedRow): Reading {
     .filter(({ part }) => assignment.parts.some(({ parts }) => parts.includes(part)))
     .filter(({ id }) => !assignment.dropped.some((test) => test.id === id))
     .map(({ id, points }) => `${id} ${points}`);
-  const { readAt, typekv = results.version ?? '' } = folder.history.get(row.key) ?? {};
+  const { readAt, typekv = results.version } = folder.history.get(row.key) ?? {};
   return { ...handIn, readAt, grading: { tests: tests.sort().join(), options: fromStored(results.options), typekv } };
 }
 

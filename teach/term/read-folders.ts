@@ -2,13 +2,12 @@
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-import type { Course } from '#grader/catalogue/course';
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import { listNames } from '#server/system/list-files';
 import { readTimes } from '#teach/class/class-folder';
-import { hasClassResults, readClassResults } from '#teach/class/read-results';
-import { type ClassRecord, readClassRecord, storedOwnTests } from '#teach/class/regrade/saved-class';
+import { hasClassResults } from '#teach/class/read-results';
+import { type SavedRow, readSavedClass } from '#teach/class/regrade/saved-class';
 import type { ClassResults } from '#teach/class/results';
 import type { Assignment } from '#teach/course/course';
 import { courseToGrade } from '#teach/own-tests/own-tests';
@@ -22,6 +21,8 @@ export interface GradedFolder {
   readonly history: ReadonlyMap<string, { readonly readAt?: number; readonly typekv?: string }>;
   /** Why its tests are not those of the assignment as it is now. */
   readonly outdated?: string;
+  /** Whether it is unknown if the instructor's own tests have changed since. */
+  readonly hasUnknownTests: boolean;
 }
 
 /**
@@ -32,25 +33,22 @@ export interface GradedFolder {
 export function readFolders(paths: readonly string[], course: string, all: readonly Assignment[]): GradedFolder[] {
   const byPlace = new Map(paths.flatMap(classFoldersIn).map((path) => [resolve(path), path]));
   return [...byPlace.values()].map((path) => {
-    const results = readClassResults('The file', join(path, 'class.json'));
+    const { results, rows, ownTests } = readSavedClass(path);
     const assignment = assignmentOf(path, results, all);
-    const record = readClassRecord(path);
-    const outdated = whyOutdated(assignment, results, record, courseToGrade({ course, assignment: assignment.name }));
-    return { path, assignment, results, history: historyOf(path, results, record), outdated };
+    const now = courseToGrade({ course, assignment: assignment.name });
+    const hasOtherHash = !hasSameOwnTests(ownTests, now);
+    const hasUnknownTests = hasOtherHash && ownTests.mayHaveOtherStubs === true && (now.files?.labs ?? []).length > 0;
+    const outdated = whyOutdated(assignment, results, hasOtherHash && !hasUnknownTests);
+    return { path, assignment, results, history: historyOf(path, rows), outdated, hasUnknownTests };
   });
 }
 
-function historyOf(
-  path: string,
-  { submissions }: ClassResults,
-  record: ClassRecord | undefined,
-): GradedFolder['history'] {
+function historyOf(path: string, rows: readonly SavedRow[]): GradedFolder['history'] {
   const times = readTimes(path)?.submissions;
-  const rows = record?.rows;
   return new Map(
-    submissions.map(({ key }) => {
+    rows.map(({ result: { key }, typekv }) => {
       const readAt = Date.parse(times?.[key]?.readAt ?? '');
-      return [key, { readAt: Number.isNaN(readAt) ? undefined : readAt, typekv: rows?.[key]?.typekv }];
+      return [key, { readAt: Number.isNaN(readAt) ? undefined : readAt, typekv }];
     }),
   );
 }
@@ -80,14 +78,9 @@ function assignmentOf(path: string, results: ClassResults, all: readonly Assignm
   );
 }
 
-function whyOutdated(
-  assignment: Assignment,
-  results: ClassResults,
-  record: ClassRecord | undefined,
-  course: Course,
-): string | undefined {
+function whyOutdated(assignment: Assignment, results: ClassResults, hasOtherTests: boolean): string | undefined {
   const lacking = partsOf(assignment).filter((part) => !results.options.parts.includes(part));
   if (lacking.length > 0) return `It has no results for ${lacking.join(', ')}.`;
   if (results.options.test !== undefined) return 'It has only the tests that --test selected.';
-  return hasSameOwnTests(storedOwnTests(results, record), course) ? undefined : 'Your own tests have changed.';
+  return hasOtherTests ? 'Your own tests have changed.' : undefined;
 }

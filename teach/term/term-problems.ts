@@ -31,7 +31,7 @@ export function termProblems(table: TermTable, folders: readonly GradedFolder[])
   const unclaimed = folders
     .filter((folder) => columns.some(({ assignment }) => assignment === folder.assignment))
     .flatMap(({ path, results }) =>
-      (results.account ?? [])
+      results.account
         .filter(({ use }) => use === 'ambiguous')
         .map((file) => ({ subject: `${path}: ${file.path}`, reason: file.reason })),
     );
@@ -52,6 +52,7 @@ export function termProblems(table: TermTable, folders: readonly GradedFolder[])
     { title: 'Provisional: the work was read before its last day', problems: early },
     { title: 'Graded with other options than the students have', problems: reasonsIn(table, otherOptions) },
     { title: 'Graded by different versions of TypeKV', problems: mixed },
+    { title: 'Graded with own tests that may have changed', problems: reasonsIn(table, unknownTests) },
     { title: TO_CHECK, problems: [...reasonsIn(table, ({ toCheck }) => toCheck), ...sharedPoints(table)] },
   ].map((group) => ({ ...group, exitCode: EXIT.pass }));
   return [...unsettled, ...doubtful].filter(({ problems }) => problems.length > 0);
@@ -79,6 +80,12 @@ function otherOptions(cell: CellRecord): string | undefined {
   const warning = trialWarning(cell);
   if (warning === undefined) return undefined;
   return `${warning} If this was a trial, run class again without ${trialFlags(cell.reading!).join(' and ')}.`;
+}
+
+function unknownTests(cell: CellRecord): string | undefined {
+  const folder = testedWork(cell)?.folder;
+  if (folder?.hasUnknownTests !== true) return undefined;
+  return `${folder.path} does not show whether you have changed your own tests or labs since. If you have, grade it again.`;
 }
 
 function testsAndSeeds({ grading }: Reading): string {

@@ -60,7 +60,7 @@ export function sheetOf(assignment: Assignment, facts: TermFacts): MatchedSheet 
     possible: tests && checkedMaximum(assignment, tests),
     hasStrays:
       owned.some(({ row, owners }) => row.state === 'ambiguous' || owners.some(({ problem }) => problem)) ||
-      own.some(({ results }) => results.account?.some(({ use }) => use === 'ambiguous')),
+      own.some(({ results }) => results.account.some(({ use }) => use === 'ambiguous')),
   };
 }
 

@@ -33,6 +33,8 @@ export function testRecordedCourse(release: string): void {
     for (const folder of [recorded, home]) rmSync(folder, { recursive: true });
   });
 
+  /** Versions up to 0.5.0 stored only a hash of the rules of a row. */
+  const hasRules = !['0.4.0', '0.5.0'].includes(release);
   const read = (name: string, folder = home): string => readFileSync(join(folder, name), 'utf8');
   const oneLine = (text: string): string => text.replace(/\s+/g, ' ');
   const totals = (folder: string): string[] =>
@@ -42,9 +44,15 @@ export function testRecordedCourse(release: string): void {
       .filter((name) => name.endsWith('.html'))
       .filter((name) => !readFileSync(join(home, 'exam', name)).equals(readFileSync(join(recorded, 'exam', name))));
 
-  test('term gives the same totals', async () => {
-    await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
+  const gradeFiles = (folder: string): string[][] =>
+    treeFiles(folder, 'grades', { isSkipped: () => false }).map((name) => [name, read(name, folder)]);
+  const UNKNOWN_TESTS = 'Graded with own tests that may have changed';
+
+  test('term gives the same totals, and writes nothing into the grades', async () => {
+    const output = await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
     expect(totals(home)).toEqual(totals(recorded));
+    expect(output.includes(UNKNOWN_TESTS)).toBe(release === '0.4.0');
+    expect(gradeFiles(home)).toEqual(gradeFiles(recorded));
   });
 
   test('a commit that is unfinished, in the format of versions up to 0.7.0, can be finished', async () => {
@@ -58,12 +66,14 @@ export function testRecordedCourse(release: string): void {
     expect(readJson(home, 'grades/class.json')).toEqual(results);
   });
 
-  test('term gives no totals if an own test has changed', async () => {
+  test('term gives no totals if an own test has changed, or says that it cannot know', async () => {
     const file = 'greet/hidden.ts';
     writeFileSync(join(home, file), read(file).replaceAll('two', 'three'));
-    await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
+    const output = await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
     writeFileSync(join(home, file), read(file, recorded));
-    expect(totals(home)).toEqual(['', '', '']);
+    expect([totals(home), output.includes(UNKNOWN_TESTS)]).toEqual(
+      release === '0.4.0' ? [totals(recorded), true] : [['', '', ''], false],
+    );
   });
 
   test('exam leaves every sheet and key as it is', async () => {
@@ -71,13 +81,15 @@ export function testRecordedCourse(release: string): void {
     expect(changedPages()).toEqual([]);
   });
 
-  test('class refuses to keep a row if its deadline has changed', async () => {
+  test('class refuses to keep a row if its deadline has changed, or if its rules are not known', async () => {
     writeFileSync(join(home, 'course.yml'), read('course.yml').replace('extension: 2 days', 'extension: 3 days'));
-    const refusal = typekv.run([...COURSE_COMMANDS.class, 'hand-ins/student-1'], EXIT.usage);
-    await refusal.finally(() => writeFileSync(join(home, 'course.yml'), read('course.yml', recorded)));
+    const words = [...COURSE_COMMANDS.class, 'hand-ins/student-1'];
+    const refusal = typekv.run(words, EXIT.usage).then(() => typekv.print(...words));
+    const output = await refusal.finally(() => writeFileSync(join(home, 'course.yml'), read('course.yml', recorded)));
+    expect(oneLine(output)).toContain(hasRules ? 'has changed for them (students).' : 'their rules are not known.');
   });
 
-  test('class keeps the other row, and names the version if the same files get other points', async () => {
+  test('class keeps a row with known rules, and names the version if the same files get other points', async () => {
     const before = readJson<ClassResults>(home, 'grades/class.json');
     const [first, second] = before.submissions;
     // As if the release had given a point more.
@@ -85,11 +97,12 @@ export function testRecordedCourse(release: string): void {
     writeFileSync(join(home, 'grades/class.json'), JSON.stringify({ ...before, submissions }));
     cpSync(join(home, 'hand-ins/student-1'), join(home, 'hand-ins/student-3'), { recursive: true });
 
-    const output = await typekv.run([...COURSE_COMMANDS.class, 'hand-ins/student-1', 'hand-ins/student-3']);
+    const handIns = hasRules ? ['hand-ins/student-1', 'hand-ins/student-3'] : ['hand-ins'];
+    const output = await typekv.run([...COURSE_COMMANDS.class, ...handIns]);
 
     const after = readJson<ClassResults>(home, 'grades/class.json').submissions;
     expect(after.map(({ score }) => score)).toEqual([first!.score, second!.score, first!.score]);
-    expect(after[1]!.tests).toEqual(second!.tests);
+    if (hasRules) expect(after[1]!.tests).toEqual(second!.tests);
     const cause = `Cause: version ${VERSION} of TypeKV instead of ${release}.`;
     expect(oneLine(output)).toContain(`changed (1) student-1: ${first!.earned + 1} → ${first!.earned} ${cause}`);
     expect(read('grades/index.html')).toContain(cause);

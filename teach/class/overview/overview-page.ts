@@ -103,7 +103,7 @@ function problemItem({ subject, reason, row }: Problem): string {
   return `<li><strong>${studentLink({ ...row, name: subject })}</strong>${about}</li>`;
 }
 
-function otherFiles({ account = [] }: ClassResults): string | undefined {
+function otherFiles({ account }: ClassResults): string | undefined {
   return account.length === 0 ? undefined : accountTable(account);
 }
 

@@ -11,7 +11,7 @@ import type { Assignment } from '#teach/course/course';
 import type { Submission } from '#teach/class/submission';
 import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 
-import type { RowRecord, SavedClass, SavedRow } from './saved-class';
+import type { SavedClass, SavedRow } from './saved-class';
 
 export interface RunSettings {
   /** The folder of the results. A dry run may have none. */
@@ -28,10 +28,12 @@ export interface RunSettings {
 }
 
 /** What a run says about a row. */
-export interface CurrentRow extends Pick<RowRecord, 'roster'> {
+export interface CurrentRow {
   readonly student: KnownStudent;
-  /** Present if the course file says something else than for the saved row. Its keys are not always known. */
-  readonly courseChange?: { readonly keys: readonly string[] };
+  /** The hash of what the roster says. */
+  readonly roster: string;
+  /** The keys of the course file that say something else than for the saved row. */
+  readonly changedRules: readonly string[];
 }
 
 /**
@@ -63,22 +65,17 @@ export function checkKept(
     refuse(kept, `They were graded ${difference}.`, older === undefined ? repeat : `${repeat} ${effect}`);
   const regrade = `Name their hand-ins, too. ${effect}`;
   const current = ({ result }: SavedRow): CurrentRow => now.get(result.key)!;
-  const unknown = kept.filter(({ rules, course }) => (rules ?? course) === undefined && run.assignment !== undefined);
+  const unknown = kept.filter(({ rules }) => rules === undefined);
   refuse(unknown, 'An earlier version of TypeKV has graded them, and their rules are not known.', regrade);
-  const changed = kept.filter((row) => current(row).courseChange !== undefined);
-  const keys = new Set(changed.flatMap((row) => current(row).courseChange!.keys));
-  const what = keys.size === 0 ? '' : ` (${[...keys].join(', ')})`;
-  refuse(changed, `They were graded for another assignment, or the course file has changed for them${what}.`, regrade);
-  const rematched = kept.filter((row) => row.roster !== undefined && row.roster !== current(row).roster);
-  const unmatched = kept.filter(({ roster, result }) => {
-    const { ambiguity, rosterProblem } = now.get(result.key)!.student;
-    return roster === undefined && (ambiguity ?? rosterProblem) !== result.rosterProblem && result.state === 'graded';
-  });
+  const changed = kept.filter((row) => current(row).changedRules.length > 0);
+  const keys = [...new Set(changed.flatMap((row) => current(row).changedRules))].join(', ');
   refuse(
-    [...rematched, ...unmatched],
-    'The roster now matches them differently, or has other dates for them.',
+    changed,
+    `They were graded for another assignment, or the course file has changed for them (${keys}).`,
     regrade,
   );
+  const rematched = kept.filter((row) => hasOtherRoster(row, current(row)));
+  refuse(rematched, 'The roster now matches them differently, or has other dates for them.', regrade);
   // Versions up to 0.7.0 replaced a student's files before the commit.
   const overwritten = kept.filter(({ result }) => {
     const written = writtenFiles(run.out!, result.key);
@@ -88,6 +85,12 @@ export function checkKept(
   const exposed = kept.filter(({ result }) => result.state === 'graded' && result.sandboxed !== true);
   if (run.requiresSandbox === true)
     refuse(exposed, 'They were graded without the sandbox.', 'Name their hand-ins, too.');
+}
+
+/** If the row has no hash of the roster, we can only compare the problems with matching it. */
+function hasOtherRoster({ roster, result }: SavedRow, now: CurrentRow): boolean {
+  if (roster !== undefined) return roster !== now.roster;
+  return result.state === 'graded' && (now.student.ambiguity ?? now.student.rosterProblem) !== result.rosterProblem;
 }
 
 function describeVersion({ version = VERSION }: SavedRow): string {

@@ -13,8 +13,7 @@ import {
   readRecord,
 } from '#teach/class/class-folder';
 import { PENDING, recordPath } from '#teach/class/read-results';
-import type { ClassResults } from '#teach/class/results';
-import { CHANGES, CLASS_RESULTS, CLASS_TIMES } from '#teach/stored/class-shapes';
+import { CHANGES, CLASS_RESULTS, CLASS_TIMES, type StoredResults } from '#teach/stored/class-shapes';
 import { DamagedFile } from '#teach/stored/stored-files';
 import { fields, list, optional, text } from '#grader/shapes';
 
@@ -24,7 +23,7 @@ import { CLASS_RECORD, CLASS_RECORD_SHAPE, type ClassRecord } from './saved-clas
 const LAST_CHANGES = '_changes';
 
 export interface ClassCommit {
-  readonly results: ClassResults;
+  readonly results: StoredResults;
   readonly record: ClassRecord;
   readonly changes: readonly SubmissionChange[];
   /** See `changeLines`. */

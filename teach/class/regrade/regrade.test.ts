@@ -80,6 +80,7 @@ async function run(paths: string[], { roster: file, ...settings }: Options = {})
   });
   const results: ClassResults = regrade.merged({
     schema: 1,
+    version: VERSION,
     options,
     possible: 100,
     submissions,

@@ -12,19 +12,19 @@ import { type ChangeCauses, type SubmissionChange, describeCauses } from '#teach
 import { withDistinctNames } from '#teach/class/describe';
 import { fromStored } from '#teach/class/jobs/class-options';
 import type { Download, Student } from '#teach/class/downloads/student';
+import { hasClassResults } from '#teach/class/read-results';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import type { FoundClass, Submission } from '#teach/class/submission';
 import type { RowSettings } from '#teach/course/counting-work';
 import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 import { hashOfFiles } from '#teach/hand-in/part-files';
 import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
-import { hasSameOwnTests, ownSourcesHash, releasedTestFiles } from '#teach/own-tests/same-tests';
+import { hasSameOwnTests, ownSourcesHash } from '#teach/own-tests/same-tests';
 
 import { type RowHistory, historyWithoutHandIn } from './change-log';
 import { changedGrade } from './changed-grades';
 import { type CurrentRow, type RunSettings, checkKept, checkNotTooLate } from './check-kept';
 import { describeRegrade } from './describe-regrade';
-import { releasedHashes } from './released-rules';
 import { differentRules, rowRules } from './row-rules';
 import { type RowMatch, findRows } from './same-student';
 import {
@@ -56,7 +56,7 @@ export class Regrade {
 
   /** @throws UsageError */
   constructor(private readonly run: RunSettings) {
-    this.saved = run.out === undefined ? undefined : readSavedClass(run.out);
+    this.saved = run.out !== undefined && hasClassResults(run.out) ? readSavedClass(run.out) : undefined;
     this.removed = new Set(
       run.remove.flatMap((key) => {
         const row = this.saved?.rows.find(({ result }) => result.key === key);
@@ -118,7 +118,7 @@ export class Regrade {
     keys: readonly string[],
     settings: readonly RowSettings[] = [],
   ): readonly (Submission | undefined)[] {
-    const courseChangeOf = this.courseComparison();
+    const hasSameTests = this.saved === undefined || hasSameOwnTests(this.saved.ownTests, this.run.selection.course);
     students.forEach((student, i) => {
       const kept = this.kept[i - this.matches.length];
       const saved = kept ?? this.matches[i]?.row;
@@ -126,26 +126,13 @@ export class Regrade {
       const replaces = kept?.replaces;
       const [rules, roster] = [rowRules(this.run.assignment, settings[i]), rosterHash(student)];
       this.records.set(keys[i]!, { student: forRecord(this.students[i]!), rules, roster, typekv, version, replaces });
-      this.current.set(keys[i]!, { student, roster, courseChange: saved && courseChangeOf(saved, settings[i]) });
+      const changedRules =
+        saved?.rules === undefined ? [] : [...differentRules(saved.rules, rules), ...(hasSameTests ? [] : ['tests'])];
+      this.current.set(keys[i]!, { student, roster, changedRules });
     });
     if (this.kept.length > 0) checkKept(this.saved!, this.kept, this.current, this.run);
     const standIns = this.kept.map(({ result }) => ({ ...result, files: new Map() }));
     return [...this.matches.map(() => undefined), ...standIns];
-  }
-
-  /** Returns the function that compares a saved row with what the course file says now. */
-  private courseComparison(): (row: SavedRow, settings: RowSettings | undefined) => CurrentRow['courseChange'] {
-    const { assignment, selection } = this.run;
-    const hasHashes = this.saved?.rows.some(({ course }) => course !== undefined) === true;
-    const testFiles = hasHashes ? releasedTestFiles(selection.course) : [];
-    const hasSameTests = hasHashes || hasSameOwnTests(this.saved?.ownTests ?? {}, selection.course);
-    return ({ rules, course }, settings) => {
-      if (course !== undefined)
-        return releasedHashes(assignment, settings, testFiles).includes(course) ? undefined : { keys: [] };
-      if (rules === undefined) return undefined;
-      const keys = [...differentRules(rules, rowRules(assignment, settings)), ...(hasSameTests ? [] : ['tests'])];
-      return keys.length === 0 ? undefined : { keys };
-    };
   }
 
   /**
@@ -185,12 +172,12 @@ export class Regrade {
       const notes = result.notes.filter((note) => note !== OTHER_TYPEKV);
       return { ...result, notes: typekv === this.run.typekv ? notes : [...notes, OTHER_TYPEKV] };
     });
-    const { account = [], courseProblems = [] } = this.saved!.results;
+    const { account, courseProblems = [] } = this.saved!.results;
     const problems = courseProblems.filter(({ subject }) => rows.some(({ key }) => key === subject));
     return {
       ...results,
       submissions: [...results.submissions, ...rows].sort((left, right) => (left.key < right.key ? -1 : 1)),
-      account: [...account.filter(({ path }) => !this.roots.has(rootOf(path))), ...(results.account ?? [])],
+      account: [...account.filter(({ path }) => !this.roots.has(rootOf(path))), ...results.account],
       courseProblems: results.courseProblems && [...results.courseProblems, ...problems],
     };
   }
@@ -239,17 +226,15 @@ export class Regrade {
 
   private differences(row: SavedRow, after: SubmissionResult, { options }: ClassResults): ChangeCauses {
     const earlier = this.saved!.results.options;
-    const { courseChange, roster, student } = this.current.get(after.key)!;
-    const isUpgrade = row.typekv !== this.run.typekv;
-    const hashes = [undefined, roster, ...(isUpgrade ? [rosterHash(student, false)] : [])];
+    const { changedRules, roster } = this.current.get(after.key)!;
     return {
       hasOtherOptions:
         String(earlier.parts) !== String(options.parts) ||
         differentOptions(fromStored(earlier), fromStored(options)).length > 0,
-      hasOtherCourse: courseChange !== undefined,
+      hasOtherCourse: changedRules.length > 0,
       // The hash includes the time of the hand-in and its notes, which other files change, too.
-      hasOtherRoster: !hashes.includes(row.roster) && row.result.filesHash === after.filesHash,
-      typekv: isUpgrade ? { version: row.version } : undefined,
+      hasOtherRoster: (row.roster ?? roster) !== roster && row.result.filesHash === after.filesHash,
+      typekv: row.typekv === this.run.typekv ? undefined : { version: row.version },
     };
   }
 
@@ -277,14 +262,11 @@ function rootOf(source: string): string | undefined {
   return isRepositoryAddress(source) ? undefined : source.split('/')[0];
 }
 
-/**
- * Folders of results store this hash, so its fields and their order never change.
- * @param withDeadline false for the hash that versions up to 0.9.0 have stored
- */
-function rosterHash(student: KnownStudent, withDeadline = true): string {
+/** Folders of results store this hash, so its fields and their order never change. */
+function rosterHash(student: KnownStudent): string {
   const { name, id, email, login, members, notes, ambiguity, rosterProblem, attempts } = student;
   const { time, extension, unclearDeadline } = attempts.at(-1)!;
   const facts = [name, id, email, login, members, notes, ambiguity, rosterProblem, time];
-  if (withDeadline && (extension ?? unclearDeadline) !== undefined) facts.push(extension, unclearDeadline);
+  if ((extension ?? unclearDeadline) !== undefined) facts.push(extension, unclearDeadline);
   return createHash('sha256').update(JSON.stringify(facts)).digest('hex');
 }

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 
 import { readRecord } from '#teach/class/class-folder';
 import type { Student } from '#teach/class/downloads/student';
-import { platformId } from '#teach/class/match-rows';
-import { CLASS_FILE, hasClassResults, readClassResults } from '#teach/class/read-results';
+import { CLASS_FILE, readClassResults } from '#teach/class/read-results';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import { withoutCredentials } from '#teach/hand-in/git-addresses';
 import type { StoredOwnTests } from '#teach/own-tests/same-tests';
 import { STUDENT } from '#teach/stored/class-shapes';
+import { convertRecord } from '#teach/stored/convert-class';
 import { fields, isObject, list, optional, table, text } from '#grader/shapes';
 
 import type { RowRules } from './row-rules';
@@ -28,11 +28,9 @@ export interface ClassRecord extends Pick<StoredOwnTests, 'ownSourcesHash'> {
 export interface RowRecord {
   /** The student as the download has described them, without what the roster adds. */
   readonly student: Student;
-  /** What the course file has said about the row. Versions up to 0.5.0 did not record it. */
+  /** What the course file has said about the row. Missing if that is not known. */
   readonly rules?: RowRules;
-  /** Versions 0.3.0 to 0.5.0 recorded this hash instead: see `releasedHashes`. */
-  readonly course?: string;
-  /** A hash of what the roster has said about the row. Versions up to 0.2.0 did not record it. */
+  /** A hash of what the roster has said about the row. Missing if that is not known. */
   readonly roster?: string;
   /** The hash of the TypeKV that has graded the row. */
   readonly typekv?: string;
@@ -52,7 +50,6 @@ export const CLASS_RECORD_SHAPE = fields<ClassRecord>({
     fields<RowRecord>({
       student: STUDENT,
       rules: optional(isObject),
-      course: maybeText,
       roster: maybeText,
       typekv: maybeText,
       version: maybeText,
@@ -60,11 +57,6 @@ export const CLASS_RECORD_SHAPE = fields<ClassRecord>({
     }),
   ),
 });
-
-/** @throws DamagedFile */
-export function readClassRecord(folder: string): ClassRecord | undefined {
-  return readRecord(folder, CLASS_RECORD, CLASS_RECORD_SHAPE);
-}
 
 export interface SavedRow extends RowRecord {
   readonly result: SubmissionResult;
@@ -80,30 +72,10 @@ export interface SavedClass {
   readonly rows: readonly SavedRow[];
 }
 
-/** @returns `undefined` if no run has ended in this folder */
-export function readSavedClass(folder: string): SavedClass | undefined {
-  if (!hasClassResults(folder)) return undefined;
+/** @throws UsageError */
+export function readSavedClass(folder: string): SavedClass {
   const results = readClassResults('--out', join(folder, CLASS_FILE));
-  const record = readClassRecord(folder);
-  const records = new Map(Object.entries(record?.rows ?? {}));
-  const handedIn = results.submissions.filter(({ state }) => state !== 'missing');
-  // `class.json` has the version of the last run. It is that of each row only if one TypeKV has graded all of them.
-  const isOfOneTypekv = new Set([...records.values()].map(({ typekv }) => typekv)).size <= 1;
-  const version = isOfOneTypekv ? results.version : undefined;
-  return {
-    results,
-    removed: record?.removed ?? [],
-    ownTests: storedOwnTests(results, record),
-    options: record?.options ?? (handedIn.length < results.submissions.length ? ['--roster'] : []),
-    rows: handedIn.map((result) => {
-      const row: RowRecord = records.get(result.key) ?? { student: studentOf(result) };
-      return { ...row, version: row.rules === undefined ? version : row.version, result };
-    }),
-  };
-}
-
-export function storedOwnTests({ assignment }: ClassResults, record: ClassRecord | undefined): StoredOwnTests {
-  return { ownTestsHash: assignment?.ownTestsHash, ownSourcesHash: record?.ownSourcesHash };
+  return convertRecord(results, readRecord(folder, CLASS_RECORD, CLASS_RECORD_SHAPE));
 }
 
 /** A student as the record stores them: the addresses of repositories lose their passwords. */
@@ -115,14 +87,4 @@ export function forRecord(student: Student): Student {
     ),
   }));
   return { ...student, attempts };
-}
-
-/** The student of a row that has no record. */
-function studentOf(row: SubmissionResult): Student {
-  const { name, email, login, platform, members, source, repository } = row;
-  const items =
-    repository === undefined
-      ? []
-      : [{ kind: 'repository' as const, address: repository.address, isFromStudent: false, source }];
-  return { name, id: platformId(row), email, login, platform, members, notes: [], attempts: [{ items, source }] };
 }

@@ -1,5 +1,6 @@
 import { EDITION } from '#grader/catalogue/course';
 import { testsOf } from '#grader/catalogue/suites';
+import { VERSION } from '#grader/version';
 import { PARTS } from '#kit/parts';
 import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
 
@@ -40,6 +41,8 @@ export function largeClass(count: number, parts: readonly string[]): ClassResult
   const submissions = Array.from({ length: count }, (_, i) => submissionOf(i, tests));
   return {
     schema: 1,
+    version: VERSION,
+    account: [],
     options: { parts, assumed: [], seeds: null, seedBase: 1 },
     possible: tests.reduce((sum, { points }) => sum + points, 0),
     tests,
@@ -88,6 +91,7 @@ function testResult({ id, points }: ClassTest, key: string, luck: number, i: num
     seed: 2,
     rule,
     message: message.replaceAll('#', String(luck)),
+    unsafe: rule === 'durability',
     replay: `npx typekv grade ${part} --test ${name} --seed 2`,
     docs: `docs/${part}.md`,
     report: rule === 'not implemented' ? null : `submissions/${key}/reports/${part}-${name}-2.html`,

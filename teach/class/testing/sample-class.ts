@@ -1,3 +1,4 @@
+import { VERSION } from '#grader/version';
 import type { ClassResults, SubmissionFailure, SubmissionResult, SubmissionTest } from '#teach/class/results';
 
 const pass = (id: string, earned: number): SubmissionTest => ({
@@ -20,6 +21,7 @@ const lostWrite: SubmissionFailure = {
   seed: 2,
   rule: 'durability',
   message: 'rawGet("a") returned nothing after a crash, but rawPut("a", "1") was acknowledged.',
+  unsafe: true,
   replay: 'npx typekv grade lab1 --test crash --seed 2',
   docs: 'docs/lab1.md#durability',
   report: 'submissions/ben/reports/lab1-crash-2.html',
@@ -45,6 +47,8 @@ const submission = (key: string, about: Partial<SubmissionResult>): SubmissionRe
  */
 export const sampleClass: ClassResults = {
   schema: 1,
+  version: VERSION,
+  account: [],
   options: { parts: ['lab1'], assumed: [], seeds: 5, seedBase: 1 },
   possible: 20,
   tests: [
@@ -80,7 +84,13 @@ export const sampleClass: ClassResults = {
       name: '<i>b</i>',
       notes: ['The file lab1/raw-api.ts is missing.'],
       tests: ['lab1/put-then-get', 'lab1/crash'].map((id) =>
-        fail(id, { ...lostWrite, rule: 'does not load', message: '\u001b[31m<script>alert(1)</script>', report: null }),
+        fail(id, {
+          ...lostWrite,
+          rule: 'does not load',
+          unsafe: false,
+          message: '\u001b[31m<script>alert(1)</script>',
+          report: null,
+        }),
       ),
     }),
     submission('eva', { state: 'unreadable', reason: 'The archive is damaged.', filesHash: null }),

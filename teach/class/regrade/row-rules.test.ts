@@ -1,11 +1,6 @@
-/**
- * Goal: the rules of a row are compared by their meaning, also with the hashes of earlier versions. Method: the hashes
- * below are those that versions 0.3.0 to 0.5.0 have stored for the student `ada` of this course file.
- */
 import { matchSettings } from '#teach/course/match-settings';
 import { parseCourse } from '#teach/course/read-course';
 
-import { releasedHashes } from './released-rules';
 import { type RowRules, differentRules, rowRules } from './row-rules';
 
 const COURSE = `timezone: Europe/Berlin
@@ -22,24 +17,12 @@ assignments:
     students:
       ada: { extension: 2 days, submitted: 2027-03-13 10:00, revision: mine, score: 5, add: 1, reason: Why }
 `;
-const WITH_HELP = `help: symptom-first\nalgorithm-hints: false\nguesses: true\nagents-file: true\n${COURSE}`;
-const EXCUSED = COURSE.replace('score: 5, add: 1', 'excused: true');
 
-const STORED = [
-  ['0.3.0', COURSE, '354b4ddcb84a576e042bcbf8c1182e89a9f27d3a41fafc46b22538b7c30bae2a'],
-  ['0.4.0', EXCUSED, 'cebd744d317319b14348287cc0eeec390c7201be1e4fae73600a42f87d2516db'],
-  ['0.5.0', WITH_HELP, '0de438aa92754c8a10abad048e53308dfcccfe33a2a9db74372e7ccbde2e4e06'],
-] as const;
-
-function read(text: string): { rules: RowRules; hashes: string[] } {
+function read(text: string): RowRules {
   const assignment = parseCourse(text, 'course.yml')[0]!;
   const [row] = matchSettings(assignment, [{ key: 'ada', identities: [] }]).settings;
-  return { rules: rowRules(assignment, row), hashes: releasedHashes(assignment, row, [undefined]) };
+  return rowRules(assignment, row);
 }
-
-test.each(STORED)('the hash of version %s fits the unchanged file', (_, text, hash) => {
-  expect(read(text).hashes).toContain(hash);
-});
 
 test.each([
   ['assignment', 'store:', 'other:'],
@@ -52,19 +35,16 @@ test.each([
   ['late', 'max-budget: 2', 'max-budget: 1'],
   ['students', 'extension: 2', 'extension: 3'],
   ['students', 'reason: Why', 'reason: Because'],
-])('a change of %s from "%s" to "%s" is found, also in the rows of each version', (key, from, to) => {
-  expect(differentRules(read(COURSE).rules, read(COURSE.replace(from, to)).rules)).toEqual([key]);
-  for (const [, text, hash] of STORED) expect(read(text.replace(from, to)).hashes).not.toContain(hash);
+])('a change of %s from "%s" to "%s" is found', (key, from, to) => {
+  expect(differentRules(read(COURSE), read(COURSE.replace(from, to)))).toEqual([key]);
 });
 
 test.each(['guesses: false', 'help: symptom-first', 'algorithm-hints: false'])('a new line "%s" is found', (line) => {
   const changed = read(`${line}\n${COURSE}`);
-  expect(differentRules(read(COURSE).rules, changed.rules)).toEqual([line.split(':')[0]]);
-  expect(changed.hashes).not.toContain(STORED[0][2]);
+  expect(differentRules(read(COURSE), changed)).toEqual([line.split(':')[0]]);
 });
 
 test('a default that is written out, a key for projects and the budget of the term change no rule', () => {
   const text = `help: full\nguesses: true\nagents-file: true\n${COURSE.replace('3 days', '4 days')}`;
-  expect(read(text).rules).toEqual(read(COURSE).rules);
-  expect(read(text).hashes).toContain(STORED[0][2]);
+  expect(read(text)).toEqual(read(COURSE));
 });

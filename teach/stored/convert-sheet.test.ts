@@ -1,0 +1,19 @@
+import type { PreparedSheet } from '#teach/exam/exam-folder';
+
+import { convertSheet } from './convert-sheet';
+
+const sheet: PreparedSheet = { inputs: 'a', content: { kind: 'none', reason: 'No code.' }, commands: [] };
+const ada = { name: 'Ada', team: 'Engines' };
+
+test.each([
+  ['<p>Answer</p>', 6],
+  ['<div class="marking">', 30],
+])('a sheet without a record of its pages takes its points from the key: %s gives %d', (key, points) => {
+  expect(convertSheet(sheet, ada, () => key)).toEqual({ ...sheet, pages: { ...ada, points } });
+});
+
+test('a sheet stays as it is if its pages are recorded, or are not written yet', () => {
+  const recorded = { ...sheet, pages: { name: 'Ada L.', points: 30 } };
+  expect(convertSheet(recorded, ada, () => '<p>Answer</p>')).toEqual(recorded);
+  expect(convertSheet(sheet, ada, () => undefined)).toEqual(sheet);
+});

@@ -1,0 +1,39 @@
+/** Versions up to 0.5.0 recorded neither the pages of an exam's sheet nor its origin. This file recovers both. */
+import type { Addressee } from '#grader/exam/sheets/paper';
+import type { PreparedSheet } from '#teach/exam/exam-folder';
+
+/** `hasCodeOf` tries all combinations of at most this many parts. */
+const COMBINED_PARTS_MAX = 16;
+
+/**
+ * Keys of version 0.5.0 have a box for the score. Earlier ones show no points, and their manual gave 2 per question.
+ * @param readKey returns the page of the key, if it is written
+ */
+export function convertSheet(
+  sheet: PreparedSheet,
+  { name, team }: Addressee,
+  readKey: () => string | undefined,
+): PreparedSheet {
+  const key = sheet.pages === undefined ? readKey() : undefined;
+  if (key === undefined) return sheet;
+  return { ...sheet, pages: { name, team, points: key.includes('<div class="marking">') ? 30 : 6 } };
+}
+
+/**
+ * Whether a sheet was made from some code. Without an origin, it has a hash of the code only together with the parts
+ * that passed, so we try each choice of parts, beginning with those that pass now.
+ *
+ * @param hashWith the hash of that code, with these passing parts
+ */
+export function hasCodeOf(
+  { origin, inputs }: PreparedSheet,
+  hashWith: (passing: readonly string[]) => string,
+  parts: { readonly all: readonly string[]; readonly passing: readonly string[] },
+): boolean {
+  if (origin !== undefined) return origin.code === hashWith([]);
+  for (let flipped = 0; flipped < 2 ** Math.min(parts.all.length, COMBINED_PARTS_MAX); flipped++) {
+    const passing = parts.all.filter((part, i) => parts.passing.includes(part) !== ((flipped >> i) % 2 === 1));
+    if (hashWith(passing) === inputs) return true;
+  }
+  return false;
+}
