@@ -1,5 +1,5 @@
 import { VERSION } from '#grader/version';
-import { withPlatformId } from '#teach/stored/convert-class';
+import { withPlatformId } from '#teach/stored/platform-id';
 
 import { withDistinctNames } from './describe';
 import { matchRows } from './match-rows';

@@ -6,35 +6,20 @@ import { print } from '#cli/print';
 import type { KeyPlace } from '#grader/exam/exam';
 import { renderKey } from '#grader/exam/sheets/key';
 import { type ExaminedCode, writeKeyRuns } from '#grader/exam/sheets/key-runs';
-import { type Addressee, DUPLEX_NOTE, pagesIn, paperDocument } from '#grader/exam/sheets/paper';
-import { SHEET_POINTS, type SheetContent, renderSheet } from '#grader/exam/sheets/sheet';
+import { DUPLEX_NOTE, pagesIn, paperDocument } from '#grader/exam/sheets/paper';
+import { SHEET_POINTS, renderSheet } from '#grader/exam/sheets/sheet';
 import { asJson } from '#grader/output/write-results';
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import { copyFiles, removeFolder } from '#server/system/files';
 import { withSlashes } from '#server/system/paths';
-import { convertSheet } from '#teach/stored/convert-sheet';
+import { type PreparedSheet, convertSheet } from '#teach/stored/prepared-sheet';
 import type { FolderUse } from '#teach/stored/folder-lock';
 import { type Check, count, fields, flag, list, number, oneOf, optional, text } from '#grader/shapes';
 import { DamagedFile, readStoredJson, readStoredText, writeWhole } from '#teach/stored/stored-files';
 
 import { KEY_PLACE, isExam } from './check-exam';
 import type { Examinee } from './examinees';
-
-/** The sheet and the key of one person, as data. */
-export interface PreparedSheet {
-  /** A hash of the code and the options from which they were made. */
-  readonly inputs: string;
-  /** The same hash without the passing parts, and the version that made the sheet. See `hasCodeOf`. */
-  readonly origin?: { readonly code: string; readonly version: string };
-  /** Whom its pages name, and their highest score. Missing before they are written. */
-  readonly pages?: Addressee & { readonly points: number };
-  readonly content: SheetContent;
-  /** See `renderKey`. */
-  readonly commands: readonly string[];
-  /** Whether the code ran in the sandbox. Missing if no code ran. */
-  readonly sandboxed?: boolean | undefined;
-}
 
 /** What became of one person in a run. */
 export interface SheetOutcome {

@@ -12,10 +12,10 @@ import { fromStored, toStored } from '#teach/class/jobs/class-options';
 import { type JobQueue, encodeFiles } from '#teach/class/jobs/job';
 import type { ClassOptions, SubmissionResult, SubmissionState } from '#teach/class/results';
 import { hashOfFiles } from '#teach/hand-in/part-files';
-import { hasCodeOf } from '#teach/stored/convert-sheet';
+import { type PreparedSheet, hasCodeOf } from '#teach/stored/prepared-sheet';
 
 import { isExam } from './check-exam';
-import type { ExamFolder, PreparedSheet, SheetOutcome } from './exam-folder';
+import type { ExamFolder, SheetOutcome } from './exam-folder';
 import { type Examinee, examineesOf, seedOf } from './examinees';
 
 export interface SheetSettings {

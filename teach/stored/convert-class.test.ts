@@ -4,7 +4,8 @@ import type { ClassRecord, RowRecord } from '#teach/class/regrade/saved-class';
 import type { ClassResults } from '#teach/class/results';
 import { sampleClass } from '#teach/class/testing/sample-class';
 
-import { convertRecord, convertResults } from './convert-class';
+import { convertResults } from './convert-class';
+import { convertRecord } from './read-saved-class';
 
 const ben = sampleClass.submissions[1]!;
 

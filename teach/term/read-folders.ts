@@ -7,11 +7,12 @@ import { visibleText } from '#kit/visible-text';
 import { listNames } from '#server/system/list-files';
 import { readTimes } from '#teach/class/class-folder';
 import { hasClassResults } from '#teach/class/read-results';
-import { type SavedRow, readSavedClass } from '#teach/class/regrade/saved-class';
+import type { SavedRow } from '#teach/class/regrade/saved-class';
 import type { ClassResults } from '#teach/class/results';
 import type { Assignment } from '#teach/course/course';
 import { courseToGrade } from '#teach/own-tests/own-tests';
 import { hasSameOwnTests } from '#teach/own-tests/same-tests';
+import { readSavedClass } from '#teach/stored/read-saved-class';
 
 export interface GradedFolder {
   readonly path: string;

@@ -12,7 +12,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import type { GradeResults } from '#grader/run/results';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 import { RedisServer, withRedis } from '#teach/class/testing/redis-server';
-import type { PreparedSheet } from '#teach/exam/exam-folder';
+import type { PreparedSheet } from '#teach/stored/prepared-sheet';
 
 import { type Ended, runTypekv, startTypekv } from './testing/run-typekv';
 

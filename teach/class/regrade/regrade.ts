@@ -20,6 +20,7 @@ import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 import { hashOfFiles } from '#teach/hand-in/part-files';
 import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
 import { hasSameOwnTests, ownSourcesHash } from '#teach/own-tests/same-tests';
+import { readSavedClass } from '#teach/stored/read-saved-class';
 
 import { type RowHistory, historyWithoutHandIn } from './change-log';
 import { changedGrade } from './changed-grades';
@@ -27,14 +28,7 @@ import { type CurrentRow, type RunSettings, checkKept, checkNotTooLate } from '.
 import { describeRegrade } from './describe-regrade';
 import { differentRules, rowRules } from './row-rules';
 import { type RowMatch, findRows } from './same-student';
-import {
-  type ClassRecord,
-  type RowRecord,
-  type SavedClass,
-  type SavedRow,
-  forRecord,
-  readSavedClass,
-} from './saved-class';
+import { type ClassRecord, type RowRecord, type SavedClass, type SavedRow, forRecord } from './saved-class';
 
 const OTHER_TYPEKV = 'Another version of TypeKV has graded this hand-in.';
 

@@ -1,14 +1,9 @@
 /** What a folder of results remembers about its rows, so that a later run can keep them without their hand-ins. */
-import { join } from 'node:path';
-
-import { readRecord } from '#teach/class/class-folder';
 import type { Student } from '#teach/class/downloads/student';
-import { CLASS_FILE, readClassResults } from '#teach/class/read-results';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import { withoutCredentials } from '#teach/hand-in/git-addresses';
 import type { StoredOwnTests } from '#teach/own-tests/same-tests';
 import { STUDENT } from '#teach/stored/class-shapes';
-import { convertRecord } from '#teach/stored/convert-class';
 import { fields, isObject, list, optional, table, text } from '#grader/shapes';
 
 import type { RowRules } from './row-rules';
@@ -70,12 +65,6 @@ export interface SavedClass {
   readonly removed: readonly string[];
   /** The rows with a hand-in. */
   readonly rows: readonly SavedRow[];
-}
-
-/** @throws UsageError */
-export function readSavedClass(folder: string): SavedClass {
-  const results = readClassResults('--out', join(folder, CLASS_FILE));
-  return convertRecord(results, readRecord(folder, CLASS_RECORD, CLASS_RECORD_SHAPE));
 }
 
 /** A student as the record stores them: the addresses of repositories lose their passwords. */

@@ -1,6 +1,4 @@
-import type { PreparedSheet } from '#teach/exam/exam-folder';
-
-import { convertSheet } from './convert-sheet';
+import { type PreparedSheet, convertSheet } from './prepared-sheet';
 
 const sheet: PreparedSheet = { inputs: 'a', content: { kind: 'none', reason: 'No code.' }, commands: [] };
 const ada = { name: 'Ada', team: 'Engines' };

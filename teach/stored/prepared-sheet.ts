@@ -1,6 +1,21 @@
-/** Versions up to 0.5.0 recorded neither the pages of an exam's sheet nor its origin. This file recovers both. */
+/** The record of an exam's sheet. Versions up to 0.5.0 stored neither its pages nor its origin, so we recover both. */
 import type { Addressee } from '#grader/exam/sheets/paper';
-import type { PreparedSheet } from '#teach/exam/exam-folder';
+import type { SheetContent } from '#grader/exam/sheets/sheet';
+
+/** The sheet and the key of one person, as data. */
+export interface PreparedSheet {
+  /** A hash of the code and the options from which they were made. */
+  readonly inputs: string;
+  /** The same hash without the passing parts, and the version that made the sheet. See `hasCodeOf`. */
+  readonly origin?: { readonly code: string; readonly version: string };
+  /** Whom its pages name, and their highest score. Missing before they are written. */
+  readonly pages?: Addressee & { readonly points: number };
+  readonly content: SheetContent;
+  /** See `renderKey`. */
+  readonly commands: readonly string[];
+  /** Whether the code ran in the sandbox. Missing if no code ran. */
+  readonly sandboxed?: boolean | undefined;
+}
 
 /** `hasCodeOf` tries all combinations of at most this many parts. */
 const COMBINED_PARTS_MAX = 16;
