@@ -10,10 +10,11 @@ import { removeFolder, removeIfEmpty, removeIfExists, replaceFile, writeFiles } 
 import { listNames } from '#server/system/list-files';
 import { makeFolder } from '#server/system/make-folder';
 import { CLASS_TIMES, FINISHED_GRADE, ROW_KEY, type StoredResults, WRITTEN_FILES } from '#teach/stored/class-shapes';
+import { unlistedFiles } from '#teach/stored/convert-class';
 import { type FolderUse, refuseForeignFolder } from '#teach/stored/folder-lock';
 import { DamagedFile, readStoredJson, writeWhole } from '#teach/stored/stored-files';
 
-import { filesOfRelease, moveAside, removeFiles, syncFoldersOf } from './own-files';
+import { moveAside, removeFiles, syncFoldersOf } from './own-files';
 import { CLASS_FILE, FINISHED, readClassFile, recordPath } from './read-results';
 import type { ClassTimes, SubmissionResult, SubmissionTimes } from './results';
 import type { SubmissionHead } from './submission-result';
@@ -224,7 +225,7 @@ export class ClassFolder {
     const home = join(this.path, 'submissions', key);
     // Remove the grade first, so that it never describes a folder with other files.
     removeIfExists(recordPath(this.path, key));
-    const earlier = writtenFiles(this.path, key)?.names ?? filesOfRelease(home);
+    const earlier = writtenNames(this.path, { key, folder: `submissions/${key}` });
     removeFiles(home, [...earlier.filter((name) => !files.names.includes(name)), 'index.html']);
     for (const name of files.names) if (!earlier.includes(name)) moveAside(join(home, name));
 
@@ -273,9 +274,16 @@ export function readRecord<Content>(folder: string, name: string, check: Check):
   return readStoredJson(recordPath(folder, name), check, WITHOUT_RECORD);
 }
 
-/** @returns `undefined` if a released version has written the files */
+/** @returns `undefined` if the folder has no such list */
 export function writtenFiles(folder: string, key: string): WrittenFiles | undefined {
   return readRecord(folder, `${key}.files`, WRITTEN_FILES);
+}
+
+export function writtenNames(
+  out: string,
+  { key, folder }: Pick<SubmissionResult, 'key' | 'folder'>,
+): readonly string[] {
+  return writtenFiles(out, key)?.names ?? unlistedFiles(join(out, folder));
 }
 
 /** Removes the execution time, which differs from run to run and which Gradescope does not need. */

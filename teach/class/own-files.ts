@@ -2,14 +2,6 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { removeIfEmpty, removeIfExists, replaceFile, syncFolder } from '#server/system/files';
-import { treeFiles } from '#server/system/list-files';
-
-/** Matches the files that released versions, which kept no list, have written into the folder of a submission. */
-const WRITTEN_BY_RELEASES = /^(?:results\.json|labs\/.*\.ts|reports\/lab\w+-[\w-]+-\d+\.(?:html|txt|replay\.json))$/;
-
-export function filesOfRelease(home: string): readonly string[] {
-  return treeFiles(home, '.').filter((name) => WRITTEN_BY_RELEASES.test(name));
-}
 
 /** Removes files of a folder, and then the folders that this leaves empty. */
 export function removeFiles(home: string, names: readonly string[]): void {

@@ -9,9 +9,8 @@ import { Zip, ZipPassThrough, zipSync } from 'fflate';
 
 import { quantity } from '#kit/quantity';
 import { removeIfExists } from '#server/system/files';
-import { writtenFiles } from '#teach/class/class-folder';
+import { writtenNames } from '#teach/class/class-folder';
 import type { Student } from '#teach/class/downloads/student';
-import { filesOfRelease } from '#teach/class/own-files';
 import type { SubmissionResult } from '#teach/class/results';
 
 const HOW_TO_UPLOAD = {
@@ -80,7 +79,7 @@ function writeArchive(file: string, out: string, entries: readonly (readonly [st
 /** Packs the results and the reports that TypeKV has written. Other files may be the notes of the staff. */
 function packed(out: string, result: FeedbackRow['result']): Uint8Array {
   const folder = join(out, result.folder);
-  const written = writtenFiles(out, result.key)?.names ?? filesOfRelease(folder);
+  const written = writtenNames(out, result);
   const paths = ['index.html', ...written].filter(
     (path) => !path.startsWith('labs/') && existsSync(join(folder, path)),
   );

@@ -6,6 +6,7 @@ import { Course } from '#grader/catalogue/course';
 import { findTest } from '#grader/catalogue/suites';
 import { IN_ANY_TEST } from '#grader/run/safety-names';
 import { isCourseRule } from '#grader/run/unsafe';
+import { treeFiles } from '#server/system/list-files';
 import type { ClassResults, SubmissionTest } from '#teach/class/results';
 
 import type { StoredResults } from './class-shapes';
@@ -41,4 +42,11 @@ function withUnsafe(test: SubmissionTest): SubmissionTest {
 function isOurSimulation(testId: string): boolean {
   const test = findTest(testId, new Course());
   return test?.kind === 'simulated' && test.method !== 'scripted';
+}
+
+const WRITTEN_WITHOUT_LIST = /^(?:results\.json|labs\/.*\.ts|reports\/lab\w+-[\w-]+-\d+\.(?:html|txt|replay\.json))$/;
+
+/** The first versions kept no list of the files that they wrote into the folder of a submission. */
+export function unlistedFiles(home: string): readonly string[] {
+  return treeFiles(home, '.').filter((name) => WRITTEN_WITHOUT_LIST.test(name));
 }
