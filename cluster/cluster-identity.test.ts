@@ -45,7 +45,7 @@ test('only a majority of the folders gives a directory its identity', () => {
   expect(identityOfFolders([A, B])).toBeUndefined();
 });
 
-test('a client keeps the first complete identity, and accepts stores without one only if its cluster can have them', () => {
+test('a client keeps the first complete identity, and accepts stores without one only after an upgrade', () => {
   const learned: string[] = [];
   const cluster = new ClusterIdentity(undefined, (identity) => learned.push(identity));
   const accepted = [UPGRADED, A, OLD_A, UPGRADED, OLD_B, OLD_A].map((name) => cluster.answered(name) === undefined);

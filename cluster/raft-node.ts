@@ -339,11 +339,6 @@ export class RaftNode {
     this.compactApplied();
   }
 
-  /** Another name of `compact`. */
-  discardThrough(index: number): void {
-    this.compact(index);
-  }
-
   private compactApplied(): void {
     const { log } = this.#state;
     if (this.pendingCompactIndex > log.snapshotIndex && this.pendingCompactIndex <= log.applied)

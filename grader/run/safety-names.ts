@@ -2,7 +2,7 @@
  * An instructor's check cannot say whether a violation is unsafe, so the name of its property decides. Stored results
  * depend on this list, too, so do not change it.
  */
-export const IN_ANY_TEST: ReadonlySet<string> = new Set([
+export const SAFETY_PROPERTIES: ReadonlySet<string> = new Set([
   'acknowledged before committed',
   'atomicity',
   'commit index of a message',

@@ -3,7 +3,7 @@ import type { GradedTest } from '#grader/catalogue/graded-test';
 import type { Cause } from '#harness/verdict/cause';
 import type { Failure, Verdict } from '#harness/verdict/verdict';
 
-import { IN_ANY_TEST } from './safety-names';
+import { SAFETY_PROPERTIES } from './safety-names';
 
 /** The fields that the results of a grade and of a class have in common. */
 interface Outcome {
@@ -16,7 +16,7 @@ interface Outcome {
 export function showsHarm(test: GradedTest, { verdict, property, cause, unsafe }: Failure): boolean {
   if (verdict !== 'violation' || isCourseRule(cause)) return false;
   const isOfInstructor = test.origin !== undefined;
-  return isOfInstructor ? IN_ANY_TEST.has(property) : unsafe === true;
+  return isOfInstructor ? SAFETY_PROPERTIES.has(property) : unsafe === true;
 }
 
 /** Code that breaks a rule of this course is correct in another system. */

@@ -56,7 +56,7 @@ function jobShape(tableId: Check): Check {
     fields({ ...common, ...((job as Partial<SchemaJob> | null)?.kind === 'undo' ? undo : others) })(job, trail);
 }
 
-/** Other fields are allowed: SQL servers decide whether they can read the schema of a later release. */
+/** Other fields are allowed, so that the import can refuse the schema of a later release by name. */
 function schemaShape({ nextTableId }: Schema): Check {
   const tableId = below(nextTableId);
   return fields({

@@ -4,7 +4,7 @@
  */
 import { Course } from '#grader/catalogue/course';
 import { findTest } from '#grader/catalogue/suites';
-import { IN_ANY_TEST } from '#grader/run/safety-names';
+import { SAFETY_PROPERTIES } from '#grader/run/safety-names';
 import { isCourseRule } from '#grader/run/unsafe';
 import { treeFiles } from '#server/system/list-files';
 import type { ClassResults, SubmissionTest } from '#teach/class/results';
@@ -35,7 +35,8 @@ const UNSAFE_IN_SIMULATIONS: ReadonlySet<string> = new Set([
 function withUnsafe(test: SubmissionTest): SubmissionTest {
   const { id, verdict, failure } = test;
   if (verdict !== 'violation' || failure === undefined || failure.unsafe !== undefined) return test;
-  const hasName = IN_ANY_TEST.has(failure.rule) || (UNSAFE_IN_SIMULATIONS.has(failure.rule) && isOurSimulation(id));
+  const hasName =
+    SAFETY_PROPERTIES.has(failure.rule) || (UNSAFE_IN_SIMULATIONS.has(failure.rule) && isOurSimulation(id));
   return { ...test, failure: { ...failure, unsafe: hasName && !isCourseRule(failure.cause) } };
 }
 

@@ -10,7 +10,7 @@ import { hasClassResults } from '#teach/class/read-results';
 import type { SavedRow } from '#teach/class/regrade/saved-class';
 import type { ClassResults } from '#teach/class/results';
 import type { Assignment } from '#teach/course/course';
-import { courseToGrade } from '#teach/own-tests/own-tests';
+import { courseToCompare } from '#teach/own-tests/own-tests';
 import { hasSameOwnTests } from '#teach/own-tests/same-tests';
 import { readSavedClass } from '#teach/stored/read-saved-class';
 
@@ -36,7 +36,7 @@ export function readFolders(paths: readonly string[], course: string, all: reado
   return [...byPlace.values()].map((path) => {
     const { results, rows, ownTests } = readSavedClass(path);
     const assignment = assignmentOf(path, results, all);
-    const now = courseToGrade({ course, assignment: assignment.name });
+    const now = courseToCompare({ course, assignment: assignment.name });
     const hasOtherHash = !hasSameOwnTests(ownTests, now);
     const hasUnknownTests = hasOtherHash && ownTests.mayHaveOtherStubs === true && (now.files?.labs ?? []).length > 0;
     const outdated = whyOutdated(assignment, results, hasOtherHash && !hasUnknownTests);

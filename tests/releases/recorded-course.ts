@@ -68,7 +68,8 @@ export function testRecordedCourse(release: string): void {
 
   test('term gives no totals if an own test has changed, or says that it cannot know', async () => {
     const file = 'greet/hidden.ts';
-    writeFileSync(join(home, file), read(file).replaceAll('two', 'three'));
+    // This TypeKV cannot load a test with such an import, but `term` needs only its text.
+    writeFileSync(join(home, file), `import '#harness/scenario/check';\n${read(file)}`);
     const output = await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
     writeFileSync(join(home, file), read(file, recorded));
     expect([totals(home), output.includes(UNKNOWN_TESTS)]).toEqual(

@@ -6,6 +6,9 @@ const REMOVED: readonly string[] = [
   'grade --json: parts.tests.failure.reading',
   'soak --json: parts.tests.failure.reading',
   'results type GradeResults: .parts .tests .failure .reading',
+  // No page shows this method. It was recorded because Upgrading had the word, as an old name in lab2a.
+  '#cluster/raft-node type RaftNode: .discardThrough ()',
+  '#cluster/raft-node type RaftNode: .discardThrough (0)',
 ];
 
 export const RELEASED_NAMES = readJson<ReleasedNames>(PROGRAMS, NAMES_FILE);
