@@ -36,6 +36,8 @@ const SHORT_MS = 40;
 /** With this factor, a sync outlasts most of a lease. */
 const STUCK_DISK_FACTOR = 1_500;
 const STEP_MS_MAX = 30_000;
+/** The old leader is elected again within its lease only in about one of four tries. */
+const LEAD_AGAIN_TRIES = 5;
 
 /** The store that leads at the beginning of each step. */
 const OLD = 1;
@@ -66,7 +68,8 @@ export async function runLeases(context: ScenarioContext): Promise<void> {
   await run('the answers to a round were late', () => steps.answerLate());
   await run('a transfer of which the old leader hears late', () => steps.transfer());
   await run('the leader of a hibernating region is cut off', () => steps.hibernate());
-  if (parts.preVote) await run('the leader has lost its term', () => steps.leadAgain());
+  for (let i = 0; parts.preVote && i < LEAD_AGAIN_TRIES; i++)
+    await run('the leader has lost its term', () => steps.leadAgain());
   await run('a split that the leader applies late', () => steps.split());
   if (parts.jointConsensus) await run('a move that the leader applies late', () => steps.move());
 }
