@@ -27,7 +27,7 @@ async function read(bytes: Uint8Array, size = 1_000): Promise<DumpEntry[]> {
   return entries;
 }
 
-test('any bytes come back, with or without a byte-order mark, with any line ends, in whatever pieces the file is read', async () => {
+test('any bytes come back, with any line ends, with or without a mark, in whatever pieces they are read', async () => {
   const entry = fc.record({ cf: fc.constantFrom(undefined, 'default', 'write'), key: anyBytes, value: anyBytes });
   const property = fc.asyncProperty(
     fc.array(entry, { maxLength: 4 }),

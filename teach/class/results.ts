@@ -11,7 +11,7 @@ import type { Identity, Platform, PlatformDeadline } from './downloads/student';
 
 /**
  * The results of a class, as `npx typekv class` writes them to `class.json` in its output folder. Within schema 1,
- * fields may be added but are never changed. A file that an earlier version has written lacks the fields that were added since.
+ * fields may be added but are never changed. A file that an earlier version has written lacks the newer fields.
  *
  * Two runs with the same submissions, options and TypeKV version write the same bytes. Timings, which differ from run
  * to run, are in `times.json`. All names and messages are untrusted text: escape them for the format in which you

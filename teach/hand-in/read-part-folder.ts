@@ -159,7 +159,7 @@ class PartFolderReader {
     }
   }
 
-  /** A zip file may have garbled the name of an imported file. The import would fail through no fault of the student. */
+  /** A zip file may have garbled the name of an imported file. That is not the student's fault. */
   private checkSpelling(imported: string, home: TreeFolder): void {
     if (!NOT_ASCII.test(imported) || this.origin.shadowedBy !== undefined) return;
     const { findings } = this;

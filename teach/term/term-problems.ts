@@ -85,7 +85,7 @@ function otherOptions(cell: CellRecord): string | undefined {
 function unknownTests(cell: CellRecord): string | undefined {
   const folder = testedWork(cell)?.folder;
   if (folder?.hasUnknownTests !== true) return undefined;
-  return `${folder.path} does not show whether you have changed your own tests or labs since. If you have, grade it again.`;
+  return `${folder.path} does not show whether your own tests or labs have changed. If they have, grade it again.`;
 }
 
 function testsAndSeeds({ grading }: Reading): string {
