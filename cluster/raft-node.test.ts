@@ -328,11 +328,11 @@ test('a tick without a campaign reports the election timeout, and starts no elec
   expect([node.status().role, node.takeMessages()]).toEqual(['follower', []]);
 });
 
-test('a heartbeat response that the leader only hears makes it repeat no append', () => {
+test('an expedited heartbeat response makes the leader repeat no append', () => {
   const leader = makeLeader();
-  leader.hear(from(2, MessageType.MsgHeartbeatResponse));
+  leader.stepExpedited(from(2, MessageType.MsgHeartbeatResponse));
   expect(settle(leader)).toEqual([]);
-  leader.hear(from(2, MessageType.MsgHeartbeatResponse, { term: 2 }));
+  leader.stepExpedited(from(2, MessageType.MsgHeartbeatResponse, { term: 2 }));
   expect(leader.status()).toMatchObject({ role: 'follower', term: 2 });
 });
 

@@ -113,11 +113,6 @@ export class RaftNode {
     });
   }
 
-  /** Another name of `stepExpedited`. */
-  hear(message: Message): void {
-    this.stepExpedited(message);
-  }
-
   /**
    * Runs `act`, which handles one event, and then the steps that any event can cause: a new leader starts its term, a
    * leader sends snapshots, and waiting reads continue. Fills in the sender and the term of all new messages.
@@ -370,11 +365,6 @@ export class RaftNode {
   /** The smallest match index of all members: every member has the log up to it. For leaders only. */
   minMatch(): number {
     return Math.min(...[...this.#state.progress.values()].map(({ match }) => match));
-  }
-
-  /** Another name of `minMatch`. */
-  slowestMatch(): number {
-    return this.minMatch();
   }
 
   /** The current hard state. It must be durable before a message that depends on it is sent. */

@@ -43,10 +43,7 @@ export interface Part {
 }
 
 /** The parts that come with TypeKV, in the order of the course: a part may import the parts before it. */
-export const TYPEKV_PARTS: readonly Part[] = parts;
-
-/** Another name of `TYPEKV_PARTS`. It does not have the own labs of an instructor. */
-export const PARTS = TYPEKV_PARTS;
+export const PARTS: readonly Part[] = parts;
 
 /** The folders of the parts, each once, in the order of the course. */
 export const PART_FOLDERS = distinct('folder');

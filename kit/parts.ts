@@ -1,6 +1,6 @@
-import { PARTS, PART_FOLDERS, type Part, TYPEKV_PARTS } from './part-list';
+import { PARTS, PART_FOLDERS, type Part } from './part-list';
 
-export { LABS, PARTS, PART_FOLDERS, type Part, TYPEKV_PARTS } from './part-list';
+export { LABS, PARTS, PART_FOLDERS, type Part } from './part-list';
 
 /**
  * The name of the 100-point score to which a part contributes. That is the part's lab, except in an optional lab: there
@@ -11,10 +11,7 @@ export function countedAs({ lab, name, optional }: Part): string {
 }
 
 /** The parts that are graded by default: all except those of optional labs. */
-export const COURSE_PARTS: readonly Part[] = TYPEKV_PARTS.filter(({ optional }) => optional !== true);
-
-/** The folders of the parts that come with TypeKV. */
-export const TYPEKV_FOLDERS: readonly string[] = PART_FOLDERS;
+export const COURSE_PARTS: readonly Part[] = PARTS.filter(({ optional }) => optional !== true);
 
 /** The parts that the tests of `graded` can load: these parts, and all that they may import. */
 export function partsLoadedBy(graded: readonly Pick<Part, 'name'>[]): readonly Part[] {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { TYPEKV_FOLDERS } from '#kit/parts';
+import { PART_FOLDERS } from '#kit/parts';
 
 import { storeProgram } from './store-program';
 
@@ -38,7 +38,7 @@ test.each([
   ['lab5c', 'jointConsensus'],
 ])('a solution with later parts but no %s runs without that part (turned off: %s)', (missing, feature) => {
   const solution = mkdtempSync(join(home, 'solution-'));
-  const present = TYPEKV_FOLDERS.filter((folder) => folder !== missing);
+  const present = PART_FOLDERS.filter((folder) => folder !== missing);
   for (const folder of present) mkdirSync(join(solution, folder));
   const program = storeProgram(solution);
   expect(Object.keys(JSON.parse(program.words[0]!) as object)).toEqual(present);

@@ -9,7 +9,7 @@ import { EDITION } from '#grader/catalogue/course';
 import { EXTRA_TESTS_FOLDER } from '#grader/catalogue/tests-of-edition';
 import { PROJECT_ROOT } from '#grader/root';
 import { escapeMarkup } from '#harness/report/story/html/escape';
-import { TYPEKV_FOLDERS, TYPEKV_PARTS, lessonFiles } from '#kit/parts';
+import { PART_FOLDERS, PARTS, lessonFiles } from '#kit/parts';
 
 import { cheatSheetFile } from './navigation';
 import { outputPath, sourcePath } from './output-path';
@@ -71,7 +71,7 @@ export function withLabPages(
 
 /** A course that has only own labs needs no links to the lessons and cheat sheets of TypeKV's parts. */
 function isUsed({ links }: SidebarGroup): boolean {
-  const ofParts = [...lessonFiles(TYPEKV_PARTS), ...TYPEKV_FOLDERS.map(cheatSheetFile)].map(outputPath);
+  const ofParts = [...lessonFiles(PARTS), ...PART_FOLDERS.map(cheatSheetFile)].map(outputPath);
   return !EDITION.hasOnlyOwnLabs || links.some(({ page }) => !ofParts.includes(page));
 }
 

@@ -1,5 +1,5 @@
 import type { EditionKind } from '#grader/edition';
-import { COURSE_PARTS, TYPEKV_FOLDERS, TYPEKV_PARTS, lessonFiles } from '#kit/parts';
+import { COURSE_PARTS, PART_FOLDERS, PARTS, lessonFiles } from '#kit/parts';
 
 /** A group of pages in the sidebar. */
 export interface NavigationGroup {
@@ -9,7 +9,7 @@ export interface NavigationGroup {
 }
 
 const LAB_PAGES = lessonFiles(COURSE_PARTS);
-const OPTIONAL_PAGES = lessonFiles(TYPEKV_PARTS.filter(({ optional }) => optional === true));
+const OPTIONAL_PAGES = lessonFiles(PARTS.filter(({ optional }) => optional === true));
 
 /** Each folder of `labs/` has one cheat sheet. */
 export function cheatSheetFile(folder: string): string {
@@ -45,7 +45,7 @@ export const NAVIGATION: readonly NavigationGroup[] = [
       'docs/production-suite.md',
     ],
   },
-  { title: 'Cheat sheets', files: TYPEKV_FOLDERS.map(cheatSheetFile) },
+  { title: 'Cheat sheets', files: PART_FOLDERS.map(cheatSheetFile) },
   { title: 'How it works', files: ['docs/tour.md', 'docs/architecture.md', 'docs/performance.md'] },
   {
     title: 'Reference',

@@ -1,7 +1,7 @@
 import { escapeMarkup } from '#harness/report/story/html/escape';
 import { topBar } from '#harness/theme/frame';
 import { FAVICON } from '#harness/theme/logo';
-import { TYPEKV_PARTS, lessonFiles } from '#kit/parts';
+import { PARTS, lessonFiles } from '#kit/parts';
 
 import { outputPath, relativeAddress } from './output-path';
 
@@ -142,7 +142,7 @@ function groupOf(sidebar: readonly SidebarGroup[], page: string): SidebarGroup |
 /** The text of a page. Above its title is a small line: the part's name in a lesson, and otherwise the page's group. */
 function article(parts: PageParts): string {
   const { page, body } = parts;
-  if (lessonFiles(TYPEKV_PARTS).map(outputPath).includes(page)) {
+  if (lessonFiles(PARTS).map(outputPath).includes(page)) {
     const text = body.replace(/(<h1 .*?>)(\w+): /, '$1<span class="kicker">$2<span>: </span></span>');
     return `<article>\n${text}</article>`;
   }

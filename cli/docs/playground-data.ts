@@ -17,7 +17,7 @@ import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import type { HelpLevel } from '#harness/report/report-data';
 import { isForSolutions, standardName } from '#harness/workers/loader/import-rules';
-import { PART_FOLDERS, TYPEKV_PARTS, lessonFiles } from '#kit/parts';
+import { PART_FOLDERS, PARTS, lessonFiles } from '#kit/parts';
 import { listNames } from '#server/system/list-files';
 
 import { pageFor } from './edition-page';
@@ -70,7 +70,7 @@ export function codeScripts(included: ReadonlySet<string>): readonly (readonly [
 
 /** The pages of the parts as students get them, without answers, for `next` and the hints. */
 function pages(): Readonly<Record<string, string>> {
-  const names = [...lessonFiles(TYPEKV_PARTS).map((file) => basename(file)), 'debugging.md'];
+  const names = [...lessonFiles(PARTS).map((file) => basename(file)), 'debugging.md'];
   const edition = { kind: 'students', reference: new Set<string>() } as const;
   return Object.fromEntries(names.map((name) => [name, pageFor(edition, read(join(PROJECT_ROOT, 'docs', name)))]));
 }

@@ -56,7 +56,7 @@ export function saveContents(project: string, contents: EditionContents): void {
   overwriteFile(join(project, RECORD), `${JSON.stringify(contents, null, 2)}\n`);
 }
 
-/** The edition that a project has. Released versions did not record it, so their installed package is read. */
+/** The edition that a project has. If an old version has not recorded it, the installed package is read. */
 export function contentsOfProject(project: string): EditionContents | undefined {
   const recorded = readJsonOfProject(project, RECORD, ['tests', 'reference']);
   if (recorded !== undefined) return recorded as EditionContents;

@@ -23,7 +23,7 @@ const SMALL_REQUEST_BYTES_MAX = 64 * 1024;
 const REQUEST_BYTES = 2 * 1024;
 const KEY_BYTES = 128;
 
-/** The clients of all releases retry after this region error, because it says that the request had no effect. */
+/** Clients retry after this region error, because it says that the request had no effect. */
 export const BUSY: RegionError = {
   ...staleCommand(),
   message: 'the store is overloaded: the request did not take effect',

@@ -1,7 +1,7 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { TYPEKV_FOLDERS } from '#kit/parts';
+import { PART_FOLDERS } from '#kit/parts';
 
 import { suiteOf } from './suites';
 
 /** All graded tests of TypeKV itself, in the order in which they run and are shown. */
-export const CATALOGUE: readonly GradedTest[] = TYPEKV_FOLDERS.flatMap(suiteOf);
+export const CATALOGUE: readonly GradedTest[] = PART_FOLDERS.flatMap(suiteOf);

@@ -65,7 +65,7 @@ test('the comparison also works in arrays, objects and variables', () =>
     expect(list.length).toBe(1);
   }));
 
-test('what labs of earlier releases do with a result still compiles', () =>
+test('a result compiles with each way of telling it from NO_ANSWER', () =>
   passes(async (world) => {
     const { at } = await start(world);
     const found = at.inspect('items');

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { isIdentity } from '#cluster/cluster-identity';
-import { DATA_FORMAT, formatProblem } from '#kit/data-format';
 import { decodeText } from '#kit/decode-text';
 import { parseListenAddress } from '#server/grpc/listen-address';
+import { DATA_FORMAT, formatProblem } from '#server/leveldb/data-format';
 import { withRemedy } from '#server/leveldb/level-error';
 import { ClusterError } from '#server/system/cluster-error';
 import { writeDurably } from '#server/system/files';

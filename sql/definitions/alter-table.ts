@@ -190,7 +190,6 @@ class TableAlteration {
 
   /**
    * If the statement changes nothing, or only adds one index or column, it needs no undo: one job does all of it.
-   * Servers of all releases know these jobs.
    */
   private soleStep([index]: readonly Index[]): Schema | undefined {
     const { schema, old, next } = this;

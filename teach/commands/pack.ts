@@ -12,7 +12,7 @@ import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import { thisEdition } from '#grader/edition';
 import { type Selection, select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
-import { TYPEKV_FOLDERS } from '#kit/parts';
+import { PART_FOLDERS } from '#kit/parts';
 import { COURSE_RULES, type CourseFlags, readAssignments } from '#teach/course/course-options';
 import { describeOwnFiles } from '#teach/pack/describe-own-files';
 import { assignsOnlyOwnLabs, checkOnlyOwnLabs } from '#teach/pack/only-own-labs';
@@ -65,7 +65,7 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
   const absent = lacking.find((name) => revealed.has(name));
   if (absent !== undefined)
     throw new UsageError(`--reveal ${absent}: this lab is not a part of the assignment ${flags.assignment}.`);
-  const leftOut = [...lacking, ...(onlyOwnLabs ? TYPEKV_FOLDERS : [])];
+  const leftOut = [...lacking, ...(onlyOwnLabs ? PART_FOLDERS : [])];
   const reference = withoutSolutions
     ? revealed
     : new Set([...thisEdition(packed).reference].filter((name) => !leftOut.includes(name)));

@@ -6,7 +6,7 @@ import type { CoursePart } from '#grader/catalogue/course-part';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { UsageError } from '#grader/usage-error';
 import { isSimilar } from '#harness/workers/loader/similar-names';
-import { TYPEKV_FOLDERS } from '#kit/parts';
+import { PART_FOLDERS } from '#kit/parts';
 import { isBelow } from '#server/system/paths';
 import { findLab, labPaths, problemOfName } from '#teach/labs/lab-folder';
 
@@ -33,7 +33,7 @@ export function readLabList(setting: Setting | undefined, home: string): readonl
 function checkName(name: string, item: Setting, earlier: readonly OwnLabSource[]): void {
   if (earlier.some((lab) => lab.name === name)) item.refuse(`two labs have the name ${name}.`);
   // In a hand-in, a folder with a similar name is taken for a part.
-  const others = ['labs', ...TYPEKV_FOLDERS, ...earlier.map((lab) => lab.name)];
+  const others = ['labs', ...PART_FOLDERS, ...earlier.map((lab) => lab.name)];
   const similar = others.find((other) => other !== name && isSimilar(other, name));
   if (similar !== undefined) item.refuse(`the name ${name} is too similar to ${similar}. Choose another.`);
   const problem = problemOfName(name);

@@ -3,12 +3,12 @@ import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import type { OwnLab } from '#grader/catalogue/own-labs';
 import { EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
 import { UsageError } from '#grader/usage-error';
-import { TYPEKV_FOLDERS, TYPEKV_PARTS } from '#kit/parts';
+import { PART_FOLDERS, PARTS } from '#kit/parts';
 import type { Assignment } from '#teach/course/course';
 import { type CourseFlags, readAssignments } from '#teach/course/course-options';
 
 function isOfTypeKV(part: string): boolean {
-  return TYPEKV_PARTS.some(({ name }) => name === part);
+  return PARTS.some(({ name }) => name === part);
 }
 
 function typeKVPartsOf({ parts }: Assignment): readonly string[] {
@@ -16,7 +16,7 @@ function typeKVPartsOf({ parts }: Assignment): readonly string[] {
 }
 
 function typeKVNeedsOf({ needs = [] }: Pick<OwnLab, 'needs'>): readonly string[] {
-  return needs.filter((folder) => TYPEKV_FOLDERS.includes(folder));
+  return needs.filter((folder) => PART_FOLDERS.includes(folder));
 }
 
 /** Whether a course file has own labs, and neither an assignment nor a lab needs a part of TypeKV. */
@@ -55,6 +55,6 @@ export function checkOnlyOwnLabs(
   const loader = new ExtraTestLoader(tests, EXTRA_TESTS_FOLDER);
   const test = tests.public.flatMap((path) => loader.testsIn(path)).find(({ part }) => isOfTypeKV(part));
   if (test !== undefined) throw refusal(`your test ${test.id} belongs to ${test.part}. Move it to another file.`);
-  const folder = TYPEKV_FOLDERS.find((each) => revealed.has(each));
+  const folder = PART_FOLDERS.find((each) => revealed.has(each));
   if (folder !== undefined) throw refusal(`--reveal names ${folder}. Reveal only your own labs.`);
 }

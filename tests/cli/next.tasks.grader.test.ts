@@ -18,7 +18,7 @@ import { codeIn } from '#grader/next/page-section';
 import { gradeCommands, taskOfTest, tasksOn } from '#grader/next/task-order';
 import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
-import { type Part, TYPEKV_PARTS, pageFile } from '#kit/parts';
+import { type Part, PARTS, pageFile } from '#kit/parts';
 import { listNames } from '#server/system/list-files';
 
 jest.setTimeout(20 * 60_000);
@@ -68,7 +68,7 @@ function writeSolution(home: string, part: Part, unwritten: readonly Stub[]): vo
 
 /** The stubs that are left after each task of a part. Parts that share a folder continue each other's work. */
 function stubsAfterTasks(part: Part): readonly (readonly Stub[])[] {
-  const before = TYPEKV_PARTS.slice(0, TYPEKV_PARTS.indexOf(part)).findLast(({ folder }) => folder === part.folder);
+  const before = PARTS.slice(0, PARTS.indexOf(part)).findLast(({ folder }) => folder === part.folder);
   let left = before === undefined ? stubsOf(part) : stubsAfterTasks(before).at(-1)!;
   return tasksOn(readPage(pageFile(part))).map((task) => {
     const asked = askedFor(task, left);
@@ -76,7 +76,7 @@ function stubsAfterTasks(part: Part): readonly (readonly Stub[])[] {
   });
 }
 
-const NAMED_PARTS = TYPEKV_PARTS.map((part) => [part.name, part] as const);
+const NAMED_PARTS = PARTS.map((part) => [part.name, part] as const);
 
 test.each(NAMED_PARTS)('the tasks of %s end in order', async (_, part) => {
   const selection = select({ parts: [part.name], seed: 1, includesEarlyChecks: true }, EDITION);
@@ -107,7 +107,7 @@ test.each(NAMED_PARTS)('the tasks of %s end in order', async (_, part) => {
 });
 
 test.each(NAMED_PARTS)('the tasks of %s ask for all of its functions', (_, part) => {
-  const last = TYPEKV_PARTS.findLast(({ folder }) => folder === part.folder)!;
+  const last = PARTS.findLast(({ folder }) => folder === part.folder)!;
   expect(stubsAfterTasks(last).at(-1)).toEqual([]);
 });
 

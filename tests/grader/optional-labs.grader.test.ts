@@ -1,13 +1,13 @@
 /** Goal: the reference passes every graded test of the optional labs, and does so deterministically. */
 import { makePool } from '#grader/run/make-pool';
-import { TYPEKV_PARTS } from '#kit/parts';
+import { PARTS } from '#kit/parts';
 
 import { describeReference } from './reference-checks';
 
 // The grade needs up to ten minutes of processor time, and shares the machine with other tests.
 jest.setTimeout(1_800_000);
 
-const OPTIONAL_PARTS = TYPEKV_PARTS.filter(({ optional }) => optional === true);
+const OPTIONAL_PARTS = PARTS.filter(({ optional }) => optional === true);
 
 const pool = makePool(2);
 afterAll(() => pool.close());

@@ -6,9 +6,10 @@ const REMOVED: readonly string[] = [
   'grade --json: parts.tests.failure.reading',
   'soak --json: parts.tests.failure.reading',
   'results type GradeResults: .parts .tests .failure .reading',
-  // No page shows this method. It was recorded because Upgrading had the word, as an old name in lab2a.
-  '#cluster/raft-node type RaftNode: .discardThrough ()',
-  '#cluster/raft-node type RaftNode: .discardThrough (0)',
+  // No page shows these methods. They were recorded because the pages have these words in another sense.
+  ...['discardThrough', 'hear'].flatMap((method) =>
+    ['()', '(0)'].map((step) => `#cluster/raft-node type RaftNode: .${method} ${step}`),
+  ),
 ];
 
 export const RELEASED_NAMES = readJson<ReleasedNames>(PROGRAMS, NAMES_FILE);

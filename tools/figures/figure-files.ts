@@ -8,7 +8,7 @@ import { type Figure, stillStep } from '#harness/report/story/figure';
 import { answerTo } from '#harness/report/story/html/render-figure';
 import type { Story } from '#harness/report/story/story';
 import { decodeText } from '#kit/decode-text';
-import { TYPEKV_PARTS, lessonFiles } from '#kit/parts';
+import { PARTS, lessonFiles } from '#kit/parts';
 
 import { compareWithLesson } from './check-figure';
 
@@ -22,7 +22,7 @@ export function readFigure(name: string): Figure | undefined {
 
 /** The id of the run that the debugger opens for a figure. A free run has as many stores as the figure, at least 3. */
 export function freePlayRun({ freePlay, actors }: Figure): string {
-  const part = TYPEKV_PARTS.findLast(({ name, folder }) => name === freePlay || folder === freePlay);
+  const part = PARTS.findLast(({ name, folder }) => name === freePlay || folder === freePlay);
   const stores = Math.max(3, actors.filter(({ name }) => /^(?:Node|Store) \d/.test(name)).length);
   return part === undefined ? freePlay : freeRunId(part.name, { stores, clients: 2 });
 }
@@ -56,7 +56,7 @@ export function figureMarkdown([name = '', mode]: readonly string[]): string | u
 
 /** One line for each name or number that a figure uses, but a lesson with that figure does not. */
 export function differencesFromLessons(name: string): string[] {
-  return lessonFiles(TYPEKV_PARTS).flatMap((file) => {
+  return lessonFiles(PARTS).flatMap((file) => {
     const page = decodeText(readFileSync(join(PROJECT_ROOT, file)));
     if (!page.includes(`<!-- generated: simulation ${name} -->\n`)) return [];
     const prose = page

@@ -6,7 +6,7 @@ import type { Figure } from '#harness/report/story/figure';
 import type { Story } from '#harness/report/story/story';
 import { runScenario } from '#harness/scenario/run-scenario';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
-import { TYPEKV_FOLDERS } from '#kit/parts';
+import { PART_FOLDERS } from '#kit/parts';
 import { treeFiles } from '#server/system/list-files';
 
 import { checkFigure } from './check-figure';
@@ -22,7 +22,7 @@ export const SCENE_FILES: ReadonlyMap<string, string> = new Map(
 
 const REFERENCE = new ModuleLoader({
   root: PROJECT_ROOT,
-  parts: new Map(TYPEKV_FOLDERS.map((part) => [part, join(PROJECT_ROOT, 'reference', part)])),
+  parts: new Map(PART_FOLDERS.map((part) => [part, join(PROJECT_ROOT, 'reference', part)])),
   requireShared: require,
 });
 

@@ -4,7 +4,7 @@ import { suiteOf, testsWithEarlyChecks } from '#grader/catalogue/suites';
 import { definitionOf } from '#grader/catalogue/test-place';
 import { escapeMarkup } from '#harness/report/story/html/escape';
 import type { SettingValue } from '#harness/scenario/settings';
-import { COURSE_PARTS, TYPEKV_PARTS, type Part } from '#kit/parts';
+import { COURSE_PARTS, PARTS, type Part } from '#kit/parts';
 import { cell, codeCell, htmlTable, numberCell } from '#teach/markdown/html-table';
 import { pointsOf, testsTable } from '#teach/markdown/tests-table';
 
@@ -30,7 +30,7 @@ export function settingsTable(part: string): string {
  * Its links are relative to `docs/`.
  */
 export function partsTable([kind]: readonly string[]): string {
-  const parts = kind === 'optional' ? TYPEKV_PARTS.filter((part) => part.optional === true) : COURSE_PARTS;
+  const parts = kind === 'optional' ? PARTS.filter((part) => part.optional === true) : COURSE_PARTS;
   return htmlTable({
     label: kind === 'optional' ? 'Optional parts' : 'Parts',
     columns: ['Part', 'Title', 'Tests', 'Points'],
@@ -55,6 +55,6 @@ export function listTests(part: string): readonly Pick<GradedTest, 'id' | 'title
 
 /** Loads a suite only when a table needs it, because `parts --check` imports this file while one may be missing. */
 function testsOf(part: string): readonly GradedTest[] {
-  const suite = TYPEKV_PARTS.filter(({ name }) => name === part).flatMap(({ folder }) => suiteOf(folder));
+  const suite = PARTS.filter(({ name }) => name === part).flatMap(({ folder }) => suiteOf(folder));
   return suite.filter((test) => test.part === part);
 }

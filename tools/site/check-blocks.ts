@@ -1,5 +1,5 @@
 import { commandsIn } from '#cli/commands';
-import { TYPEKV_PARTS } from '#kit/parts';
+import { PARTS } from '#kit/parts';
 import type { Document } from '#teach/markdown/document';
 import type { Token } from '#teach/markdown/markdown-types';
 
@@ -60,7 +60,7 @@ function problemOfTile(name: string | undefined): string | undefined {
 }
 
 function problemOfPart(part: string): string | undefined {
-  const names = TYPEKV_PARTS.map(({ name }) => name);
+  const names = PARTS.map(({ name }) => name);
   return names.includes(part) ? undefined : `unknown part '${part}'. Available parts: ${names.join(', ')}`;
 }
 

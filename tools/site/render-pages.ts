@@ -7,7 +7,7 @@ import { pageTemplate, type SidebarGroup } from '#cli/docs/page-template';
 import { OWN_FILE } from '#cli/docs/project-site';
 import { escapeMarkup } from '#harness/report/story/html/escape';
 import { decodeText } from '#kit/decode-text';
-import { TYPEKV_PARTS } from '#kit/parts';
+import { PARTS } from '#kit/parts';
 import type { Document } from '#teach/markdown/document';
 import type { Markdown } from '#teach/markdown/markdown-types';
 
@@ -47,7 +47,7 @@ export function pageRenderers(
 
 /** The page of a part links to the playground, where its tasks begin. */
 function withPlaygroundLink(body: string, page: string): string {
-  const part = TYPEKV_PARTS.find((each) => `${each.page}.html` === page);
+  const part = PARTS.find((each) => `${each.page}.html` === page);
   if (part === undefined) return body;
   const href = `${PLAYGROUND_PAGE}#${part.name}`;
   const link = `<p><a class="in-browser" href="${href}">Write this part in the browser</a></p>`;

@@ -5,7 +5,7 @@ import type { GradedTest } from '#grader/catalogue/graded-test';
 import { findPageWith } from '#grader/next/lesson-page';
 import { anchorOfName } from '#grader/next/slug';
 import type { Cause } from '#harness/verdict/cause';
-import { TYPEKV_PARTS, lessonFiles, pageFile } from '#kit/parts';
+import { PARTS, lessonFiles, pageFile } from '#kit/parts';
 
 /**
  * Returns the page and heading that explain `property`: `docs/lab1.md#durability`. If the property has no section,
@@ -34,6 +34,6 @@ function fits(page: string, suite: CoursePart, isExtra: boolean): boolean {
   // The pages of other parts explain a property for our design, so they would mislead a student who chooses the design.
   if (suite.entryPoints !== undefined || suite.actor === 'node') return page === suite.page;
   // An instructor may mean something else by the name than another lab does.
-  const otherLessons = lessonFiles(TYPEKV_PARTS.filter(({ folder }) => folder !== suite.folder));
+  const otherLessons = lessonFiles(PARTS.filter(({ folder }) => folder !== suite.folder));
   return !isExtra || !otherLessons.includes(pageFile({ page }));
 }

@@ -1,8 +1,7 @@
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { DATA_FORMAT, formatProblem } from '#kit/data-format';
-
+import { DATA_FORMAT, formatProblem } from '../data-format';
 import { Damage } from './file-reader';
 
 /**

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
-import { TYPEKV_PARTS } from '#kit/parts';
+import { PARTS } from '#kit/parts';
 
 import { EDITION_TESTS, findSimilar } from './find-similar';
 import { readCode, readGivenCode, readTestCode } from './read-code';
 
-const parts = TYPEKV_PARTS.map(({ name }) => name);
+const parts = PARTS.map(({ name }) => name);
 const tests = readTestCode(parts);
 
 const HONEST = ['reference', 'tests/grader/second-solution', 'tests/releases/fixtures/second'];

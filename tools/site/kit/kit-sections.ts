@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { TYPEKV_FOLDERS } from '#kit/parts';
+import { PART_FOLDERS } from '#kit/parts';
 import { treeFiles } from '#server/system/list-files';
 
 import { type Declaration, readModule } from './declarations';
@@ -48,7 +48,7 @@ function section(name: string, imports: readonly KitImport[]): string {
   const module = readModule(name);
   // The protocol has many messages that only given code uses.
   const exports = name.startsWith('wire/') ? reachable(module.exports, imports) : module.exports;
-  const parts = TYPEKV_FOLDERS.filter((part) => imports.some(({ folder }) => folder === part));
+  const parts = PART_FOLDERS.filter((part) => imports.some(({ folder }) => folder === part));
   const usedIn = parts.length === 0 ? '' : `Used in ${parts.join(', ')}. `;
   const paragraphs = [
     `### #kit/${name}`,

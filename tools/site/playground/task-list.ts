@@ -9,7 +9,7 @@ import type { Heading } from '#cli/docs/page-template';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { taskOf } from '#grader/next/task-order';
 import { PROJECT_ROOT } from '#grader/root';
-import { TYPEKV_PARTS, type Part } from '#kit/parts';
+import { PARTS, type Part } from '#kit/parts';
 import type { Document } from '#teach/markdown/document';
 import type { Token } from '#teach/markdown/markdown-types';
 import type { Library } from '#tools/site/read-documents';
@@ -49,8 +49,8 @@ export function taskList(pages: Pages, stubFiles?: ReadonlyMap<string, string>):
     .filter(({ level }) => level === 2)
     .map((section) => ({ title: section.text, html: render(section, pages) }));
   return {
-    byPart: Object.fromEntries(TYPEKV_PARTS.map((part) => [part.name, tasksOf(part, pages, stubs)])),
-    sections: Object.fromEntries(TYPEKV_PARTS.map((part) => [part.name, mainSections(documentOf(pages, part.page))])),
+    byPart: Object.fromEntries(PARTS.map((part) => [part.name, tasksOf(part, pages, stubs)])),
+    sections: Object.fromEntries(PARTS.map((part) => [part.name, mainSections(documentOf(pages, part.page))])),
     firstSteps: firstSteps!,
     manual,
   };
@@ -97,7 +97,7 @@ function tasksOf(part: Part, pages: Pages, allStubs: readonly Stub[]): readonly 
     }));
   // Parts may share a page. The tasks of a part then end with its last test, where those of the next part begin.
   const endOf = (each: Part): number => Math.max(...testsOf(each).map(({ task }) => task)) + 1;
-  const sharing = TYPEKV_PARTS.filter((each) => each.page === part.page);
+  const sharing = PARTS.filter((each) => each.page === part.page);
   const before = sharing[sharing.indexOf(part) - 1];
   return tasks.slice(before === undefined ? 0 : endOf(before), part === sharing.at(-1) ? undefined : endOf(part));
 }

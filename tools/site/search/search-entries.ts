@@ -1,7 +1,7 @@
 import { withReference } from '#cli/docs/edition-page';
 import { LESSON_WEIGHT } from '#cli/docs/lab-pages';
 import { outputPath } from '#cli/docs/output-path';
-import { TYPEKV_PARTS, lessonFiles, pageFile } from '#kit/parts';
+import { PARTS, lessonFiles, pageFile } from '#kit/parts';
 import { type Document, visibleText } from '#teach/markdown/document';
 import type { Token } from '#teach/markdown/markdown-types';
 
@@ -42,7 +42,7 @@ interface Section extends Omit<SearchEntry, 'id' | 'terms'> {
 
 function sectionsOf({ file, title, headings, tokens }: Document): Section[] {
   const bodies = openBodies(tokens);
-  const parts = TYPEKV_PARTS.filter((part) => lessonFiles([part]).includes(file));
+  const parts = PARTS.filter((part) => lessonFiles([part]).includes(file));
   return headings.map(({ text, anchor, level }, i) => {
     const body = bodies[i]!;
     const above = headings.slice(0, i + 1).map((heading) => heading.anchor);
@@ -92,10 +92,10 @@ function boldTerms({ children }: Token): readonly string[] {
 function weightOf(file: string, anchors: readonly string[]): number {
   // The page about the kit has a section for each module, whose comments use the lessons' terms again and again.
   if (file.startsWith('docs/cheatsheets/') || file === 'docs/kit.md') return WEIGHTS.repetition;
-  const part = TYPEKV_PARTS.find((each) => lessonFiles([each]).includes(file));
+  const part = PARTS.find((each) => lessonFiles([each]).includes(file));
   if (part === undefined) return WEIGHTS.other;
   if (anchors.includes('hints')) return WEIGHTS.repetition;
   if (part.optional === true) return WEIGHTS.optionalLab;
   const weight = anchors.includes('the-contract') ? WEIGHTS.contract : WEIGHTS.lesson;
-  return weight * LATER_PART_FACTOR ** TYPEKV_PARTS.indexOf(part);
+  return weight * LATER_PART_FACTOR ** PARTS.indexOf(part);
 }
