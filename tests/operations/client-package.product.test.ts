@@ -71,8 +71,8 @@ test('it has every file that its package.json names', () => {
   expect(missingNamedFiles(join(project.path, 'node_modules', 'typekv-client'))).toEqual([]);
 });
 
-test('it has its licence, and bundles only gRPC and its ordered map, each with its licence', () => {
+test('it has its licence, and bundles only gRPC, its ordered map and a text decoder, each with its licence', () => {
   expect(project.read('node_modules/typekv-client/LICENSE')).toContain('Apache License');
   const names = project.read('node_modules/typekv-client/index.js').match(/(?<=^Licence of ).*(?=:$)/gm);
-  expect(names).toEqual(['@grpc/grpc-js', '@js-sdsl/ordered-map']);
+  expect(names).toEqual(['@exodus/bytes', '@grpc/grpc-js', '@js-sdsl/ordered-map']);
 });

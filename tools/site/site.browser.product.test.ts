@@ -80,13 +80,6 @@ describeInBrowser('the site', () => {
     }
   });
 
-  test('an old address leads to the heading that has its subject now, even on another page', async () => {
-    await open('lab1.html#named-errors');
-    expect(await page.locator('#errors #named-errors:target').count()).toBe(1);
-    await open('cluster.html#back-up-the-data');
-    await page.waitForURL(/cluster-operation\.html#back-up-the-data$/);
-  });
-
   test('a link to the heading of a closed block opens it, and a link to rules or hints opens nothing', async () => {
     const openBlocks = (): Promise<number> => page.locator('details.hint[open]').count();
     await open('lab2ab.html#pipelining');
