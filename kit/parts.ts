@@ -1,4 +1,4 @@
-import { PARTS, PART_FOLDERS, type Part } from './part-list';
+import { PARTS, type Part } from './part-list';
 
 export { LABS, PARTS, PART_FOLDERS, type Part } from './part-list';
 
