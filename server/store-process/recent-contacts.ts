@@ -29,11 +29,14 @@ export class RecentContacts {
     this.snapshotAtMs = this.now();
   }
 
-  /** The end of a connection usually means that the store has died. So its earlier messages prove nothing any more. */
-  disconnected(storeId: number): void {
+  /**
+   * The end of a connection usually means that the store has died. So its earlier messages prove nothing any more.
+   * @param wasReached whether the store had answered on this connection. Its end then begins a new outage
+   */
+  disconnected(storeId: number, wasReached: boolean): void {
     const nowMs = this.now();
     const last = this.outages.get(storeId);
-    const continues = last !== undefined && nowMs - last.lastAtMs < RECONNECT_MS;
+    const continues = !wasReached && last !== undefined && nowMs - last.lastAtMs < RECONNECT_MS;
     this.outages.set(storeId, { firstAtMs: continues ? last.firstAtMs : nowMs, lastAtMs: nowMs });
   }
 
