@@ -33,7 +33,7 @@ test('a store that sends messages is heard, although each attempt to connect to 
   }
 });
 
-test('a store that stops soon after it was reached is not heard, although attempts to connect had failed before', () => {
+test('a store that stops soon after it was reached is not heard, although earlier attempts had failed', () => {
   const contacts = new RecentContacts(() => nowMs);
   contacts.disconnected(2, false);
   nowMs += 3_000;
