@@ -2,8 +2,7 @@ import { decodeColumnFamilyKey } from '#kit/codec/column-family-key';
 import type { KeyValue } from '#kit/engine';
 import { type BackendCursor, ignoreError, type MaybePromise, withValue } from '#kit/engines/engine-backend';
 
-import { levelError } from './level-error';
-import { plainBytes } from './level-database';
+import type { Integrity } from './level-integrity';
 import { addNativeGarbage } from './files/native-garbage';
 import type { LevelEntries, LevelEntry } from './level-snapshot';
 
@@ -27,13 +26,10 @@ export class LevelCursor implements BackendCursor {
   #requested = 0;
   #isClosed = false;
 
-  /**
-   * @param requireIntact called before each fetch; throws TypeKVError `DiskError` if the database is damaged
-   * @param firstFetch how many entries to fetch first
-   */
+  /** @param firstFetch how many entries to fetch first */
   constructor(
     iterator: MaybePromise<LevelEntries>,
-    private readonly requireIntact: () => void,
+    private readonly integrity: Integrity,
     firstFetch = FIRST_FETCH,
   ) {
     this.#iterator = iterator;
@@ -47,7 +43,7 @@ export class LevelCursor implements BackendCursor {
     const entry = this.#fetched[this.#position];
     if (!entry) return undefined;
     this.#position++;
-    return { key: decodeColumnFamilyKey(entry[0]), value: plainBytes(entry[1]) };
+    return { key: decodeColumnFamilyKey(entry[0]), value: this.integrity.verifiedValue(entry[0], entry[1]) };
   }
 
   close(): void {
@@ -59,7 +55,7 @@ export class LevelCursor implements BackendCursor {
   }
 
   async #fetch(): Promise<void> {
-    this.requireIntact();
+    this.integrity.require();
     try {
       // If the cursor was closed meanwhile, the result does not matter: the caller gets an error anyway.
       const fetch = (iterator: LevelEntries): MaybePromise<LevelEntry[]> =>
@@ -68,7 +64,7 @@ export class LevelCursor implements BackendCursor {
       this.#fetchSize = Math.min(LARGEST_FETCH, this.#fetchSize * 4);
       this.#position = 0;
     } catch (error) {
-      throw levelError('cannot read', error);
+      throw this.integrity.readError(error);
     }
   }
 }

@@ -1,14 +1,12 @@
 import type { WriteBatch } from '#kit/engine';
 import { CheckedEngine } from '#kit/engines/checked-engine';
 import type { BackendView, EngineBackend } from '#kit/engines/engine-backend';
-import { TypeKVError } from '#kit/errors';
 
 import { LevelCompactor } from './files/level-compactor';
 import type { Database } from './level-database';
 import { isLocked, lacksLocks, levelError } from './level-error';
 import { checkFiles } from './files/check-files';
 import { CompactionGuard, currentTables } from './files/compaction-guard';
-import { recordDamage } from './files/damaged-file';
 import { currentManifest, restoreFirstManifest } from './files/database-files';
 import type { Damage } from './files/file-reader';
 import { checkFormat, recordFormat } from './files/format-file';
@@ -19,6 +17,7 @@ import { findRewrites } from './files/split-keys';
 import { syncDirectory, syncParents } from './files/sync-directory';
 import { readSynced, SyncedFile } from './files/synced-file';
 import { patrolTables } from './files/table-patrol';
+import { Integrity } from './level-integrity';
 import { LevelView } from './level-view';
 import { LevelWriter, type SyncEvents } from './level-writer';
 import { makeFolder } from '../system/make-folder';
@@ -65,6 +64,7 @@ export class LevelEngine extends CheckedEngine {
 
 class LevelBackend implements EngineBackend {
   readonly #directory: string;
+  readonly #integrity: Integrity;
   readonly #events: SyncEvents;
   readonly #writesBehind: boolean;
   readonly #compactsAfterMs: number | undefined;
@@ -73,11 +73,11 @@ class LevelBackend implements EngineBackend {
   #guard: CompactionGuard | undefined;
   #writer: LevelWriter | undefined;
   #synced: SyncedFile | undefined;
-  #damage: TypeKVError | undefined;
   #patrol = new AbortController();
 
   constructor({ directory, writesBehind = false, compactsAfterMs, ...events }: LevelEngineOptions) {
     this.#directory = directory;
+    this.#integrity = new Integrity(directory);
     this.#events = events;
     this.#writesBehind = writesBehind;
     this.#compactsAfterMs = compactsAfterMs;
@@ -96,7 +96,7 @@ class LevelBackend implements EngineBackend {
         writeBufferSize: MEMTABLE_BYTES,
       });
       this.#database = database;
-      const found = (damage: Damage): void => this.#foundDamage(damage);
+      const found = (damage: Damage): void => void this.#integrity.found(damage);
       const guard = new CompactionGuard(database, found);
       this.#guard = guard;
       await guard.start();
@@ -125,24 +125,13 @@ class LevelBackend implements EngineBackend {
   }
 
   async write(batch: WriteBatch, sync: boolean): Promise<void> {
-    this.#requireIntact();
+    this.#integrity.require();
     this.#compactor?.count(batch);
     await (this.#writesBehind && !sync ? this.#writer!.writeBehind(batch) : this.#writer!.write(batch, sync));
   }
 
   view(): BackendView {
-    return new LevelView(this.#writer!.snapshot(), () => this.#requireIntact());
-  }
-
-  #foundDamage(damage: Damage): void {
-    if (this.#damage !== undefined) return;
-    this.#damage = new TypeKVError('DiskError', `the database in ${this.#directory} cannot be used: ${damage.message}`);
-    recordDamage(this.#directory, damage);
-  }
-
-  /** @throws TypeKVError `DiskError` if a file was found damaged since the database was opened */
-  #requireIntact(): void {
-    if (this.#damage !== undefined) throw this.#damage;
+    return new LevelView(this.#writer!.snapshot(), this.#integrity);
   }
 
   async close(): Promise<void> {

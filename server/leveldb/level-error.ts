@@ -29,6 +29,11 @@ export function isLocked(error: unknown): boolean {
   return (cause?.code ?? code) === 'LEVEL_LOCKED' && !lacksLocks(error);
 }
 
+/** Whether LevelDB has met bytes in its files that it cannot have written. */
+export function isCorruption(error: unknown): boolean {
+  return (error as LevelError).code === 'LEVEL_CORRUPTION';
+}
+
 /** classic-level reports every failed call to lock as a held lock. On POSIX, only EAGAIN and EACCES mean that. */
 const NO_LOCKS = /IO error: lock .*\/LOCK: (?!Resource temporarily unavailable|Permission denied|already held)/s;
 

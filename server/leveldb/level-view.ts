@@ -11,8 +11,7 @@ import {
 import { TypeKVError } from '#kit/errors';
 
 import { LevelCursor } from './level-cursor';
-import { plainBytes } from './level-database';
-import { levelError } from './level-error';
+import type { Integrity } from './level-integrity';
 import type { LevelRange, LevelSnapshot } from './level-snapshot';
 import type { OpenSnapshot } from './open-snapshots';
 
@@ -20,25 +19,22 @@ import type { OpenSnapshot } from './open-snapshots';
 export class LevelView implements BackendView {
   private isClosed = false;
 
-  /**
-   * `snapshot` is a promise if some writes that it must see have not reached LevelDB yet. `requireIntact` is called
-   * before each read, and throws TypeKVError `DiskError` if the database is damaged.
-   */
+  /** `snapshot` is a promise if some writes that it must see have not reached LevelDB yet. */
   constructor(
     private readonly snapshot: MaybePromise<OpenSnapshot>,
-    private readonly requireIntact: () => void,
+    private readonly integrity: Integrity,
   ) {
     // Avoid an unhandled rejection: each read reports the error.
     ignoreError(this.snapshot);
   }
 
   get(cf: string, key: Uint8Array): MaybePromise<Uint8Array | undefined> {
-    this.requireIntact();
+    this.integrity.require();
     const whole = encodeColumnFamilyKey(cf, key);
     return withValue(this.snapshot, ({ snapshot }) => {
       if (this.isClosed)
         throw new TypeKVError('ReaderClosed', 'the snapshot was closed before it was read: open a new one');
-      return copyOfValue(snapshot, whole);
+      return readValue(snapshot, whole, this.integrity);
     });
   }
 
@@ -46,7 +42,7 @@ export class LevelView implements BackendView {
     const bounds = levelRange(cf, range);
     return new LevelCursor(
       withValue(this.snapshot, ({ snapshot }) => snapshot.entries(bounds)),
-      this.requireIntact,
+      this.integrity,
       range.expected,
     );
   }
@@ -58,13 +54,17 @@ export class LevelView implements BackendView {
   }
 }
 
-function copyOfValue(snapshot: LevelSnapshot, key: Uint8Array): MaybePromise<Uint8Array | undefined> {
+function readValue(
+  snapshot: LevelSnapshot,
+  key: Uint8Array,
+  integrity: Integrity,
+): MaybePromise<Uint8Array | undefined> {
   const fail = (error: unknown): never => {
-    throw levelError('cannot read', error);
+    throw integrity.readError(error);
   };
   try {
-    const copy = withValue(snapshot.get(key), (value) => value && plainBytes(value));
-    return copy instanceof Promise ? copy.catch(fail) : copy;
+    const value = withValue(snapshot.get(key), (stored) => stored && integrity.verifiedValue(key, stored));
+    return value instanceof Promise ? value.catch(fail) : value;
   } catch (error) {
     return fail(error);
   }
