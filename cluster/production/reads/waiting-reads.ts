@@ -1,5 +1,6 @@
 import { cover } from '#cluster/coverage';
 import { sendEarly, type SendingPeer } from '#cluster/production/early-messages';
+import { isConfirmCommand } from '#cluster/store/confirm-command';
 import { proposeCommand } from '#labs/lab2b/propose';
 import { assert } from '#kit/assert';
 import { toHex } from '#kit/bytes';
@@ -112,7 +113,7 @@ export class WaitingReads {
     }
     const responses = command.requests.map(({ cmdType }) => ({ cmdType, snap: { region: this.peer.region } }));
     cover('a read was answered without the log');
-    callback.answer(success(term, responses), this.engine.snapshot());
+    callback.answer(success(term, responses), isConfirmCommand(command) ? undefined : this.engine.snapshot());
     return true;
   }
 
