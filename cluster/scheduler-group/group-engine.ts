@@ -1,6 +1,8 @@
+import { confirmCommand } from '#cluster/store/confirm-command';
 import { RegionAccess } from '#cluster/store/service/kv-service';
 import type { Store } from '#cluster/store/store';
 import type { Engine, EngineIterator, EngineSnapshot, IteratorRange, WriteBatch } from '#kit/engine';
+import { RegionRefusal } from '#kit/store/region-errors';
 import type { RaftRequestHeader } from '#kit/wire/raft-command';
 
 /**
@@ -15,7 +17,7 @@ export class GroupEngine implements Engine {
 
   /** @param header names the region and the term */
   constructor(
-    store: Store,
+    private readonly store: Store,
     private readonly header: RaftRequestHeader,
   ) {
     this.access = new RegionAccess(store);
@@ -35,8 +37,9 @@ export class GroupEngine implements Engine {
 
   /** Confirms with a linearizable read that this store still leads the group in this term. Rejects if it does not. */
   async confirm(): Promise<void> {
-    const { reader } = await this.access.snapshot(this.header);
-    reader.close();
+    const { reader, response } = await this.store.execute(confirmCommand(this.header));
+    reader?.close();
+    if (response.header?.error !== undefined) throw new RegionRefusal(response.header.error);
   }
 
   snapshot(): EngineSnapshot {

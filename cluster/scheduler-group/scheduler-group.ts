@@ -18,18 +18,16 @@ import { isInitialized } from '#kit/store/region';
 import { agreeOnIdentity } from './agree-on-identity';
 import { GroupEngine } from './group-engine';
 import { FIRST_ALLOCATED_ID, GROUP_REGION_ID, groupRegion } from './group-region';
-import { Lease } from './lease';
+import { LeadershipCheck, type LeaseOptions } from './leadership-check';
 import { memberOrder } from './member-order';
 
-export interface SchedulerGroupOptions {
+export interface SchedulerGroupOptions extends LeaseOptions {
   readonly storeId: number;
   /** The ids of the stores that start the group. All members must name the same ones. */
   readonly founders: readonly number[];
   /** Whether this member has run before, so that its disk must not be empty. See `StoreConfig`. */
   readonly wasInitialized: boolean;
   readonly scheduler: Omit<SchedulerConfig, 'firstId'>;
-  /** The duration of the leader lease, in milliseconds. See `Lease`. */
-  readonly leaseMs?: number;
 }
 
 /** The code that depends on a solution. The caller loads it, linked with that solution. */
@@ -75,7 +73,7 @@ const INSPECT_TIMEOUT_MS = 1_000;
 /** The state that a member has while it leads the group, and so is the scheduler. It lasts for one Raft term. */
 interface LeadershipTerm {
   readonly term: number;
-  readonly lease: Lease;
+  readonly check: LeadershipCheck;
   readonly scheduler: Promise<Scheduler>;
   readonly end: () => void;
 }
@@ -196,7 +194,7 @@ export class SchedulerGroup {
       .catch((error: unknown) => !(error instanceof Unavailable) && failed(error));
     return {
       term,
-      lease: new Lease(runtime, () => engine.confirm(), this.options.leaseMs),
+      check: new LeadershipCheck(runtime, () => engine.confirm(), this.options),
       scheduler,
       end: elected?.() ?? (() => undefined),
     };
@@ -265,9 +263,9 @@ export class SchedulerGroup {
     if (leadership === undefined) throw new Unavailable('this store is not the scheduler');
     try {
       const scheduler = await leadership.scheduler;
-      // Only timestamps and the safe point need the lease: neither may be behind what any leader has returned before.
+      // Only timestamps and the safe point need the check: neither may be behind what any leader has returned before.
       // The other methods write through Raft, or return regions with an epoch, by which stale answers are detected.
-      if (method === 'tso' || method === 'getGCSafePoint') await leadership.lease.hold();
+      if (method === 'tso' || method === 'getGCSafePoint') await leadership.check.pass();
       if (this.leadership !== leadership) throw new Unavailable('this store is the scheduler no more');
       return await (scheduler[method] as (request: never) => Promise<unknown>)(request);
     } catch (error) {

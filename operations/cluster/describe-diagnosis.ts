@@ -139,11 +139,8 @@ function describeJoin(at: string, isHere: boolean, { directory, record, code }: 
 }
 
 /** The options for the settings that a new directory does not learn from the cluster when it joins. */
-export function settingsToRepeat({ scheduler, avoidsLeases }: ClusterFile): string[] {
-  const options: string[] = [];
-  if (scheduler?.regionMaxBytes !== undefined) options.push('--region-size', printByteSize(scheduler.regionMaxBytes));
-  if (avoidsLeases) options.push('--raft', 'read-index');
-  return options;
+export function settingsToRepeat({ scheduler }: ClusterFile): string[] {
+  return scheduler?.regionMaxBytes === undefined ? [] : ['--region-size', printByteSize(scheduler.regionMaxBytes)];
 }
 
 function recoverCommand(copied: readonly number[], reader: Reader): string {

@@ -32,18 +32,8 @@ export function readClusterFile(directory: string): ClusterFile | undefined {
 
 /** @throws Error if the text does not have the format of `writeClusterFile` */
 function clusterIn(text: string): ClusterFile {
-  const {
-    schema,
-    identity,
-    stores,
-    basePortStore,
-    initialized,
-    scheduler,
-    network,
-    avoidsLeases,
-    solution,
-    ranOwnCode,
-  } = (JSON.parse(text) as Partial<Record<string, unknown>> | null) ?? {};
+  const { schema, identity, stores, basePortStore, initialized, scheduler, network, solution, ranOwnCode } =
+    (JSON.parse(text) as Partial<Record<string, unknown>> | null) ?? {};
   const problem = typeof schema === 'number' ? formatProblem(schema) : undefined;
   if (problem !== undefined) throw new Error(problem);
   const found = network === undefined ? storesIn(stores) : networkIn(network);
@@ -58,7 +48,6 @@ function clusterIn(text: string): ClusterFile {
     ...(typeof basePortStore === 'number' && { basePortStore }),
     ...(identity !== undefined && { identity }),
     initialized: new Set(ids),
-    ...(avoidsLeases === true && { avoidsLeases }),
     ...(typeof solution === 'string' && { solution }),
     ...(ranOwnCode === true && { ranOwnCode }),
     ...(scheduler !== undefined && { scheduler: schedulerIn(scheduler) }),
@@ -103,7 +92,6 @@ export function writeClusterFile(directory: string, cluster: ClusterFile): void 
     ...(network === undefined ? { stores: storeList(cluster) } : { stores: [], network: networkJson(cluster) }),
     basePortStore: cluster.basePortStore,
     initialized: sorted(initialized),
-    avoidsLeases: cluster.avoidsLeases,
     solution: cluster.solution,
     ranOwnCode: cluster.ranOwnCode,
     ...(scheduler && { scheduler: { ...scheduler, initialized: sorted(scheduler.initialized) } }),

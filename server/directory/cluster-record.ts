@@ -19,8 +19,6 @@ export interface ClusterFile {
   readonly initialized: ReadonlySet<number>;
   /** The ids of the stores that were removed. No other store ever gets one of them. Missing if there are none. */
   readonly removed?: ReadonlySet<number>;
-  /** Set by `--raft read-index`, until another kind is named. So a plain restart does not turn leases on. */
-  readonly avoidsLeases?: true;
   /** The `--solution` of the last start. Missing if all code was the reference's. */
   readonly solution?: string | undefined;
   /** Set once other code than the reference's has run here, because a bug in it can have damaged the data. */

@@ -1,6 +1,5 @@
 import { existsSync, readdirSync } from 'node:fs';
 
-import type { RaftKind } from '#cluster/profiles';
 import { ClusterError } from '#server/system/cluster-error';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
 import type { ClusterFile, NetworkRecord, SchedulerRecord, StoreAddresses } from '#server/directory/cluster-record';
@@ -53,18 +52,12 @@ export class DirectoryRecord {
    * Writes `cluster.json` before the stores start, so that the number of stores is recorded. The file keeps the ports
    * of the previous start until this start succeeds (`savePlaces`).
    */
-  begin(
-    known: ClusterFile | undefined,
-    scheduler: SchedulerRecord | undefined,
-    raft: RaftKind,
-    solution?: string,
-  ): void {
+  begin(known: ClusterFile | undefined, scheduler: SchedulerRecord | undefined, solution?: string): void {
     const identity = identityOfDirectory(this.options.directory, known);
     this.save({
       ...(known ?? { ...this.places(), initialized: new Set() }),
       ...(identity !== undefined && { identity }),
       ...(scheduler && { scheduler }),
-      avoidsLeases: raft === 'read-index' || undefined,
       solution,
       ...(solution !== undefined && { ranOwnCode: true }),
     });

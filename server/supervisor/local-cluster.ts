@@ -78,10 +78,6 @@ export class LocalCluster {
     this.recorded = new DirectoryRecord(options);
   }
 
-  private raftKind(recorded: ClusterFile | undefined): RaftKind {
-    return this.options.raft ?? (recorded?.avoidsLeases === true ? 'read-index' : 'production');
-  }
-
   /** The stores of this machine. */
   get addresses(): StoreAddresses {
     return this.recorded.addresses;
@@ -111,7 +107,6 @@ export class LocalCluster {
     this.recorded.begin(
       known,
       schedulerRecord(known, { directory, founders, changesRegions, replicas, regionMaxBytes }),
-      this.raftKind(known),
       program.solution,
     );
     const ends = await Promise.allSettled([...this.addresses.keys()].map((storeId) => this.startStore(storeId)));
@@ -174,7 +169,7 @@ export class LocalCluster {
       wasInitialized: initialized.has(storeId),
       ...(scheduler?.regionMaxBytes !== undefined && { regionMaxBytes: scheduler.regionMaxBytes }),
       compacts: this.options.program.compacts,
-      raft: raftFeatures(this.raftKind(this.record), this.options.program),
+      raft: raftFeatures(this.options.raft ?? 'production', this.options.program),
       ...(scheduler && { scheduler: this.schedulerOptions(storeId, scheduler) }),
     };
     const store = new StoreProcess(options, program, {
@@ -309,6 +304,8 @@ export class LocalCluster {
 }
 
 function checkRaft({ program, raft }: LocalClusterOptions): void {
+  if (raft === 'trust-clocks' && !program.readsWithoutLog)
+    throw new ClusterError('--raft trust-clocks needs lab5b, which is missing in this solution or has stubs.');
   if (raft !== undefined && raft !== 'basic' && !program.preVote && !program.readsWithoutLog && !program.jointConsensus)
     throw new ClusterError(
       `--raft ${raft} has no effect: lab5a, lab5b and lab5c of this solution are missing or have stubs.`,

@@ -129,7 +129,11 @@ class LargeRequestRun {
     const { SchedulerCallClient } = code.load('#cluster/scheduler/scheduler-call-client');
     const { assembled } = group.stores[group.replicated!.leader! - 1]!.service!;
     const client = new SchedulerCallClient(CLUSTER_ID, assembled.schedulerCalls!);
+    // The two requests of the batch arrive while the scheduler confirms its leadership for this call. So they share the
+    // next confirmation, and are answered in the same millisecond.
+    const earlier = client.gcSafePoint();
     const timestamps = await Promise.all(Array.from({ length: LOGICAL_LIMIT + 1 }, () => client.timestamp()));
+    await earlier;
     const wrong = timestamps.findIndex((timestamp, i) => i > 0 && timestamp <= timestamps[i - 1]!);
     check(
       wrong < 0,

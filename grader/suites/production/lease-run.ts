@@ -51,7 +51,7 @@ const SPLIT_KEY = bytesOf('m');
 export async function runLeases(context: ScenarioContext): Promise<void> {
   if (!context.hasPart('lab5b')) return;
   const parts = { preVote: context.hasPart('lab5a'), jointConsensus: context.hasPart('lab5c') };
-  const raft = raftFeatures('production', { changesRegions: true, readsWithoutLog: true, ...parts });
+  const raft = raftFeatures('trust-clocks', { changesRegions: true, readsWithoutLog: true, ...parts });
   const group = await startRegions(context, {
     stores: SPARE,
     config: { ...productionConfig(raft), promiseMs: PROMISE_MS, hibernateTicks: 2 },

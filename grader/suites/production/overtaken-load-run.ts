@@ -29,7 +29,7 @@ export async function runOvertakenLoad(context: ScenarioContext): Promise<void> 
   const { simulation } = context;
   const readsWithoutLog = context.hasPart('lab5b');
   const parts = { changesRegions: true, preVote: false, readsWithoutLog, jointConsensus: false };
-  const config = productionConfig(raftFeatures('read-index', parts));
+  const config = productionConfig(raftFeatures('production', parts));
   const group = await startRegions(context, { stores: 3, config, storage: { tableBytes: TABLE_BYTES } });
   const [reader, writer] = [1, 2].map(() => new StoreClient(simulation, context.client(), group));
   const put = async (value: Uint8Array): Promise<void> => {

@@ -48,7 +48,7 @@ export async function runPartialPartition(context: ScenarioContext): Promise<voi
   const draws = new Draws(context, CUTS);
   const cluster = await startProduction(context, {
     stores: draws.oneOf([3, 5]),
-    raft: draws.oneOf(['production', 'read-index']),
+    raft: draws.oneOf(['production', 'production', 'trust-clocks']),
     regionMaxBytes: 8_000,
     storeDownAfterMs: 30 * 60_000,
   });

@@ -20,7 +20,7 @@ const FAULTS_MS = 3_000;
 
 export async function runRawRequests(context: ScenarioContext): Promise<void> {
   const draws = new Draws(context, SETTING);
-  const raft = raftFeatures(draws.oneOf(['production', 'read-index'] as const), {
+  const raft = raftFeatures(draws.oneOf(['production', 'production', 'trust-clocks'] as const), {
     changesRegions: true,
     preVote: context.hasPart('lab5a'),
     readsWithoutLog: context.hasPart('lab5b'),

@@ -46,7 +46,7 @@ class ReelectionSteps {
       return Object.assign(client, { timestamp: () => this.delayed(allocate()) });
     };
     const parts = { changesRegions: true, preVote: false, readsWithoutLog: false, jointConsensus: false };
-    const config = productionConfig(raftFeatures('read-index', parts));
+    const config = productionConfig(raftFeatures('production', parts));
     this.group = makeRegions(context, { stores: 3, config, transactions: true, scheduler: { ...scheduler, clientOf } });
     this.orders = new OrderClient(context, this.group);
     const timestamps = scheduler.clientFor(context.client());

@@ -238,12 +238,6 @@ describe('with the directories of other machines', () => {
     expect(readClusterFile(own)!.scheduler!.regionMaxBytes).toBe(4096);
   });
 
-  test('leases stay off if any directory has turned them off', async () => {
-    const own = machine('0.6.0', 1);
-    await recoverCluster(own, machine('0.6.0', 2, 'other', { avoidsLeases: true }));
-    expect(readClusterFile(own)!.avoidsLeases).toBe(true);
-  });
-
   test('disks with all majorities are recovered without a loss, because their machines may be broken', async () => {
     const plan = await recoverCluster(machine('0.6.0', 1), machine('0.6.0', 2));
     expect(plan).toMatchObject({ storeId: 4, hasMajorities: true, lost: [], incomplete: [] });

@@ -138,7 +138,6 @@ function recoveredFile(records: readonly ClusterFile[], storeId: number): Cluste
     addresses: new Map([[storeId, address]]),
     basePortStore: storeId - portOffset(oldId, known),
     initialized: ids,
-    avoidsLeases: records.some(({ avoidsLeases }) => avoidsLeases) || undefined,
     ranOwnCode: records.some(({ ranOwnCode }) => ranOwnCode) || undefined,
     removed: new Set([...removed, ...addresses.keys()]),
     scheduler: { replicas: addresses.size, ...scheduler, regionMaxBytes, founders: [storeId], initialized: ids },
