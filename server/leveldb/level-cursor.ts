@@ -3,7 +3,6 @@ import type { KeyValue } from '#kit/engine';
 import { type BackendCursor, ignoreError, type MaybePromise, withValue } from '#kit/engines/engine-backend';
 
 import type { Integrity } from './level-integrity';
-import { addNativeGarbage } from './files/native-garbage';
 import type { LevelEntries, LevelEntry } from './level-snapshot';
 
 /**
@@ -13,17 +12,12 @@ import type { LevelEntries, LevelEntry } from './level-snapshot';
 const FIRST_FETCH = 8;
 const LARGEST_FETCH = 1_000;
 
-/** The overhead of a fetched entry in LevelDB's binding: two C++ strings. */
-const NATIVE_ENTRY_BYTES = 96;
-
 /** Prefetches from an iterator of LevelDB and removes the column family from its keys. */
 export class LevelCursor implements BackendCursor {
   readonly #iterator: MaybePromise<LevelEntries>;
   #fetched: LevelEntry[] = [];
   #position = 0;
   #fetchSize: number;
-  /** The size of the last fetch. LevelDB's binding reserves room for that many entries. */
-  #requested = 0;
   #isClosed = false;
 
   /** @param firstFetch how many entries to fetch first */
@@ -42,16 +36,14 @@ export class LevelCursor implements BackendCursor {
     if (this.#position === this.#fetched.length) await this.#fetch();
     const entry = this.#fetched[this.#position];
     if (!entry) return undefined;
+    // The cursor does not move past a damaged entry, because a repeated call would then leave a gap.
+    const value = this.integrity.verifiedValue(entry[0], entry[1]);
     this.#position++;
-    return { key: decodeColumnFamilyKey(entry[0]), value: this.integrity.verifiedValue(entry[0], entry[1]) };
+    return { key: decodeColumnFamilyKey(entry[0]), value };
   }
 
   close(): void {
     this.#isClosed = true;
-    const bytes = this.#fetched.reduce((sum, [key, value]) => sum + key.length + value.length, 0);
-    addNativeGarbage(bytes + NATIVE_ENTRY_BYTES * this.#requested);
-    // The iterator closes after the fetch in flight. Closing the database waits for that.
-    ignoreError(withValue(this.#iterator, (iterator) => iterator.close()));
   }
 
   async #fetch(): Promise<void> {
@@ -59,12 +51,12 @@ export class LevelCursor implements BackendCursor {
     try {
       // If the cursor was closed meanwhile, the result does not matter: the caller gets an error anyway.
       const fetch = (iterator: LevelEntries): MaybePromise<LevelEntry[]> =>
-        this.#isClosed ? [] : iterator.nextv((this.#requested = this.#fetchSize));
+        this.#isClosed ? [] : iterator.nextv(this.#fetchSize);
       this.#fetched = await withValue(this.#iterator, fetch);
       this.#fetchSize = Math.min(LARGEST_FETCH, this.#fetchSize * 4);
       this.#position = 0;
     } catch (error) {
-      throw this.integrity.readError(error);
+      if (!this.#isClosed) throw this.integrity.readError(error);
     }
   }
 }

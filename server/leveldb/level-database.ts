@@ -1,7 +1,5 @@
 import type { ClassicLevel } from 'classic-level';
 
-import type { MaybePromise } from '#kit/engines/engine-backend';
-
 export type Database = ClassicLevel<Uint8Array, Uint8Array>;
 export type NativeSnapshot = ReturnType<Database['snapshot']>;
 
@@ -13,18 +11,22 @@ export interface LevelRange {
   readonly reverse: boolean;
 }
 
-/** The entries of a range. */
+/** The entries of a range. Nothing stays open between two calls. */
 export interface LevelEntries {
-  /** At most `size` entries; none only at the end. */
+  /** About `size` entries; none only at the end. @throws Error of LevelDB, if it could not read a table */
   nextv(size: number): Promise<LevelEntry[]>;
-  close(): MaybePromise<void>;
 }
 
 /** Options for `getSync`. LevelDB's block cache stays empty, so that `LevelLog` can measure the memtable. */
 export const UNCACHED = { fillCache: false } as const;
 
-/** A fetch from an iterator stops when it has read more than this many bytes. */
+/** A fetch reads about this many bytes at most, unless its entries are larger. */
 export const FETCH_BYTES = 256 * 1024;
+
+/** The size of the keys and values. */
+export function entriesBytes(entries: readonly LevelEntry[]): number {
+  return entries.reduce((sum, [key, value]) => sum + key.length + value.length, 0);
+}
 
 /** A value from LevelDB as a plain `Uint8Array`. It needs no copy, because each value has a buffer of its own. */
 export function plainBytes({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {

@@ -126,11 +126,12 @@ test('LevelDB hears at once of each closed snapshot, so that it can drop old dat
   ];
   const engine = await opened();
   const snapshot = engine.snapshot();
-  const iterator = snapshot.iterator('default');
+  // Each fetch opens an iterator of LevelDB, and closes it.
+  const fetched = snapshot.iterator('default').next();
   const closes = [snapshots, iterators].map((calls) =>
     jest.spyOn(calls.mock.results[0]!.value as { close(): Promise<void> }, 'close'),
   );
-  iterator.close();
+  await fetched;
   expect(closes.map((close) => close.mock.calls.length)).toEqual([0, 1]);
   snapshot.close();
   expect(closes.map((close) => close.mock.calls.length)).toEqual([1, 1]);

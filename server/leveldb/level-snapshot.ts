@@ -8,11 +8,14 @@
  * lacks can reach a table. `LevelLog` decides when.
  */
 import { ignoreError, type MaybePromise } from '#kit/engines/engine-backend';
+import { TypeKVError } from '#kit/errors';
 
+import { CheckedScan } from './checked-scan';
 import {
   type Database,
   FETCH_BYTES,
   type LevelEntries,
+  type LevelEntry,
   type LevelRange,
   type NativeSnapshot,
   UNCACHED,
@@ -23,6 +26,7 @@ export type { LevelEntries, LevelEntry, LevelRange } from './level-database';
 
 export class LevelSnapshot {
   private pinned: PinnedIterators | undefined;
+  private isClosed = false;
 
   /** @param isUnchanged whether a key certainly has the same value in the database as in the snapshot */
   constructor(
@@ -40,8 +44,24 @@ export class LevelSnapshot {
     return this.isUnchanged(key) ? this.database.getSync(key, UNCACHED) : this.pinned.get(key);
   }
 
+  /** If the snapshot is pinned during the scan, the pinned iterators read the rest. */
   entries(range: LevelRange): LevelEntries {
-    return this.pinned === undefined ? this.iterator(range) : this.pinned.entries(range);
+    const scan = new CheckedScan(this.database, range, this.standIn());
+    let pinnedRest: LevelEntries | undefined;
+    const nextv = async (size: number): Promise<LevelEntry[]> => {
+      while (scan.rest !== undefined) {
+        // With a closed snapshot, the binding would read memory that it has freed.
+        if (this.isClosed) throw new TypeKVError('ReaderClosed', 'the snapshot was closed: open a new one');
+        if (this.pinned !== undefined) {
+          pinnedRest ??= this.pinned.entries(scan.rest);
+          return pinnedRest.nextv(size);
+        }
+        const entries = await scan.fetch(size);
+        if (entries.length > 0) return entries;
+      }
+      return [];
+    };
+    return { nextv };
   }
 
   /** Releases LevelDB's snapshot before it returns. Reads still see the same state, but some take longer. */
@@ -53,17 +73,21 @@ export class LevelSnapshot {
 
   /** Reads in flight continue. */
   close(): void {
+    this.isClosed = true;
     if (this.pinned === undefined) ignoreError(this.native.close());
     else this.pinned.close();
   }
 
+  private iterator({ reverse }: Pick<LevelRange, 'reverse'>): LevelIterator {
+    return this.database.iterator({ reverse, snapshot: this.standIn(), highWaterMarkBytes: FETCH_BYTES });
+  }
+
   /**
-   * Opens an iterator that outlives the snapshot. LevelDB needs the snapshot only to create the iterator. But
-   * abstract-level calls `ref` for each read, which fails once the snapshot is closed, so it gets a stand-in.
+   * Lets an iterator outlive the snapshot. LevelDB needs the snapshot only to create the iterator. But abstract-level
+   * calls `ref` for each read, which fails once the snapshot is closed, so it gets a stand-in.
    */
-  private iterator(range: Partial<LevelRange>): LevelIterator {
-    const snapshot = Object.create(this.native, NO_REFERENCES) as NativeSnapshot;
-    return this.database.iterator({ ...range, snapshot, highWaterMarkBytes: FETCH_BYTES });
+  private standIn(): NativeSnapshot {
+    return Object.create(this.native, NO_REFERENCES) as NativeSnapshot;
   }
 }
 

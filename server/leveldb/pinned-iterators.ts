@@ -3,13 +3,16 @@
  * over all tombstones up to the next key that exists. A seek to an existing key takes no such steps, and `nextv` takes
  * them in another thread. So this file seeks to keys that are known to exist whenever it can, and remembers the gaps
  * between them.
+ *
+ * The binding reports a table that an iterator has skipped only at the iterator's end (see `CheckedScan`). So after
+ * each read, the iterators that it has used seek their last key, and move on to their end.
  */
 import type { Iterator } from 'classic-level';
 
 import { compareBytes, equalBytes } from '#kit/bytes';
 import { ignoreError } from '#kit/engines/engine-backend';
 
-import type { Database, LevelEntries, LevelEntry, LevelRange } from './level-database';
+import { type Database, entriesBytes, type LevelEntries, type LevelEntry, type LevelRange } from './level-database';
 import { addNativeGarbage } from './files/native-garbage';
 
 export type LevelIterator = Iterator<Database, Uint8Array, Uint8Array>;
@@ -24,6 +27,9 @@ interface Gap {
 const GAPS_BYTES_MAX = 64 * 1024;
 const GAP_OVERHEAD_BYTES = 256;
 
+/** Entries per fetch on the way to the end. There is only one, unless LevelDB has skipped the table of the last key. */
+const ENDING_FETCH = 100;
+
 /** The position of one reader in its range. */
 interface Scan {
   readonly range: LevelRange;
@@ -35,8 +41,12 @@ interface Scan {
 export class PinnedIterators {
   /** Completes after the reads so far. All readers share the iterators, so they take turns. */
   private reads: Promise<unknown> = Promise.resolve();
-  /** The scan that had the last turn. Its iterator is still in position. */
-  private lastScan: Scan | undefined;
+  /** The last key in the direction of each iterator. The first read finds them. */
+  private lastKeys: Map<LevelIterator, Uint8Array | undefined> | undefined;
+  /** The iterators that have fetched since they last reached their end. */
+  private readonly unchecked = new Set<LevelIterator>();
+  /** An iterator keeps its error, and no new one can read the snapshot's state. So all later reads fail, too. */
+  private failure: Error | undefined;
   private readonly gaps: Gap[] = [];
   private gapsBytes = 0;
   /** The size of the last fetch of each iterator, which the binding keeps in native memory. */
@@ -49,7 +59,6 @@ export class PinnedIterators {
 
   get(key: Uint8Array): Promise<Uint8Array | undefined> {
     return this.inTurn(async () => {
-      this.lastScan = undefined;
       if (this.knownGap(key) !== undefined) return undefined;
       const found = await this.lookUp(key);
       return 'value' in found ? found.value : undefined;
@@ -58,7 +67,7 @@ export class PinnedIterators {
 
   entries(range: LevelRange): LevelEntries {
     const scan: Scan = { range, last: undefined, hasEnded: false };
-    return { nextv: (size) => this.inTurn(() => this.continueScan(scan, size)), close: () => undefined };
+    return { nextv: (size) => this.inTurn(() => this.continueScan(scan, size)) };
   }
 
   /** Reads in flight continue. */
@@ -72,7 +81,7 @@ export class PinnedIterators {
   }
 
   private inTurn<Result>(read: () => Promise<Result>): Promise<Result> {
-    const result = this.reads.then(read);
+    const result = this.reads.then(() => this.checked(read));
     // Keep no result alive, because it can be large.
     this.reads = result.then(
       () => undefined,
@@ -81,17 +90,46 @@ export class PinnedIterators {
     return result;
   }
 
+  /** Returns the result of `read` only if the iterators have no error. */
+  private async checked<Result>(read: () => Promise<Result>): Promise<Result> {
+    if (this.failure !== undefined) throw this.failure;
+    try {
+      this.lastKeys ??= await this.findLastKeys();
+      const result = await read();
+      for (const iterator of this.unchecked) await this.moveToEnd(iterator, this.lastKeys.get(iterator));
+      this.unchecked.clear();
+      return result;
+    } catch (error) {
+      this.failure = error as Error;
+      throw error;
+    }
+  }
+
+  /** The first key of each iterator is the last key of the other. Call it before they have moved. */
+  private async findLastKeys(): Promise<Map<LevelIterator, Uint8Array | undefined>> {
+    const [lowest] = await this.fetch(this.ascending, 1);
+    const [highest] = await this.fetch(this.descending, 1);
+    return new Map([
+      [this.ascending, highest?.[0]],
+      [this.descending, lowest?.[0]],
+    ]);
+  }
+
+  private async moveToEnd(iterator: LevelIterator, lastKey: Uint8Array | undefined): Promise<void> {
+    if (lastKey !== undefined) iterator.seek(lastKey);
+    let entries: LevelEntry[];
+    do entries = await this.fetch(iterator, ENDING_FETCH);
+    while (entries.length > 0);
+  }
+
   private async continueScan(scan: Scan, size: number): Promise<LevelEntry[]> {
     if (scan.hasEnded) return [];
     const { gte, lt, reverse } = scan.range;
-    const isInPosition = this.lastScan === scan;
-    this.lastScan = undefined;
-    const hasMore = isInPosition || (await this.seekFor(scan));
+    const hasMore = await this.seekFor(scan);
     const fetched = hasMore ? await this.fetch(reverse ? this.descending : this.ascending, size) : [];
     const entries = fetched.filter(([key]) => compareBytes(key, gte) >= 0 && compareBytes(key, lt) < 0);
     scan.last = entries.at(-1)?.[0];
     scan.hasEnded = entries.length === 0 || entries.length < fetched.length;
-    this.lastScan = scan;
     return entries;
   }
 
@@ -145,9 +183,9 @@ export class PinnedIterators {
   }
 
   private async fetch(iterator: LevelIterator, size: number): Promise<LevelEntry[]> {
+    this.unchecked.add(iterator);
     const entries = await iterator.nextv(size);
-    const bytes = entries.reduce((sum, [key, value]) => sum + key.length + value.length, 0);
-    this.fetchedBytes.set(iterator, bytes);
+    if (entries.length > 0) this.fetchedBytes.set(iterator, entriesBytes(entries));
     return entries;
   }
 }

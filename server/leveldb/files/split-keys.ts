@@ -26,6 +26,7 @@ export async function findRewrites(database: Database, tables: readonly TableRan
     .filter(({ level }) => level > 0)
     .sort((a, b) => a.level - b.level || compareBytes(a.first, b.first) || compareBytes(a.last, b.last));
   const newest = async (key: Uint8Array): Promise<Rewrite> => {
+    // `all` reads to the end of the iterator, so it reports a table that cannot be read: see `CheckedScan`.
     const [entry] = await database.iterator({ gte: key, lte: key }).all();
     return [key, entry?.[1]];
   };
