@@ -48,9 +48,11 @@ export const optionRules: OptionRules<ServeFlags> = {
   dir: ({ engine }) => engine === 'mem' && 'on data in memory. To store them on disk, add --engine level',
 };
 
-/** Serves lab1 over gRPC until the process is told to stop. */
+/** Serves lab1 over gRPC until the process is told to stop, or its data are damaged. */
 async function serve(flags: ServeFlags): Promise<ExitCode> {
-  const node = makeNode(flags, makeEngine(flags));
+  let damaged!: (error: Error) => void;
+  const damage = new Promise<Error>((resolve) => (damaged = resolve));
+  const node = makeNode(flags, makeEngine(flags, damaged));
   try {
     await node.start();
   } catch (error) {
@@ -67,9 +69,14 @@ async function serve(flags: ServeFlags): Promise<ExitCode> {
   print(
     `TypeKV serves raw requests on ${server.address} (service tinykvpb.TinyKv; data ${where}). Press Ctrl-C to stop.`,
   );
-  await new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
+  const signal = new Promise<string>((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
+  const reason = await Promise.race([signal, damage]);
   await server.stop();
   await node.stop();
+  if (typeof reason !== 'string') {
+    printError(`The server has stopped: ${reason.message}. Restore the folder from a backup, or use another --dir.`);
+    return EXIT.failed;
+  }
   print('Stopped.');
   return EXIT.pass;
 }
@@ -89,8 +96,8 @@ function makeNode(flags: ServeFlags, engine: Engine): RawNode {
   return new (scope.load('#cluster/raw-node').RawNode)(engine);
 }
 
-function makeEngine({ engine, dir, solution }: ServeFlags): Engine {
+function makeEngine({ engine, dir, solution }: ServeFlags, damaged: (error: Error) => void): Engine {
   if (engine === 'mem') return new MemEngine();
   if (dir === undefined) throw new UsageError(`--engine ${engine} needs --dir DIR, the folder for the data.`);
-  return loadEngine(findEngine({ engine, solution }), printUnwrapped).make({ directory: dir });
+  return loadEngine(findEngine({ engine, solution }), printUnwrapped).make({ directory: dir, damaged });
 }

@@ -93,9 +93,9 @@ function namesIn(directory: string): string[] {
   }
 }
 
-/** @param log receives what the engine's code prints */
+/** @param log receives what the engine's code prints, and the progress of a migration */
 export function loadEngine(code: EngineCode, log: (line: string) => void): DiskEngine {
-  if (code.name === 'level') return LEVEL_DB;
+  if (code.name === 'level') return { ...LEVEL_DB, make: (options) => LEVEL_DB.make({ ...options, log }) };
   const modules = loadModules({ [PART]: code.folder }, [], log);
   const { createEngine } = modules.load<{ createEngine?: CreateEngine }>(`#labs/${PART}/engine`);
   if (typeof createEngine !== 'function')

@@ -68,7 +68,7 @@ test.each([
   [
     'an unknown data format',
     '{"schema": 99, "stores": ["127.0.0.1:1"]}',
-    'data format 99, and this version of TypeKV knows only formats 1 to 2',
+    'data format 99, and this version of TypeKV knows only formats 1 to 3',
   ],
   ['no JSON', 'garbage', 'Unexpected token'],
   ['null', 'null', 'it contains no list of stores'],

@@ -9,8 +9,11 @@ export interface DiskEngine {
   make(options: DiskOptions): Engine;
 }
 
-/** `writesBehind` and `compactsAfterMs` tune LevelDB. An engine of lab7a makes these decisions itself. */
-export interface DiskOptions extends Pick<LevelEngineOptions, 'directory' | 'writesBehind' | 'compactsAfterMs'> {
+/**
+ * Only `directory` and `synced` concern an engine of lab7a. It makes its own decisions about writes, compactions and
+ * damage, and is never migrated.
+ */
+export interface DiskOptions extends Omit<LevelEngineOptions, 'syncs' | 'synced'> {
   /** Called after each sync of a file. */
   readonly synced?: (durationMs: number) => void;
 }

@@ -82,7 +82,6 @@ class LabBackend implements EngineBackend {
       this.lock = await takeLock(join(realpathSync(directory), 'engine-lock'));
       checkFormat(directory, name);
       recordFormat(directory, name);
-      syncFolder(directory);
       makeFolder(join(directory, LAB_FILES));
       syncFolder(directory);
       return join(directory, LAB_FILES);

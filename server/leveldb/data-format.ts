@@ -6,8 +6,12 @@
  * - Version 1 is the first.
  * - Version 2: peers can have roles (`kit/store/roles`), and logs can have entries of the type `EntryConfChangeV2`. It
  *   needs no migration: a peer without a role is a voter.
+ * - Version 3: each value in LevelDB has a checksum (`value-checksum.ts`). `migration.ts` adds them to earlier data.
  */
-export const DATA_FORMAT = 2;
+export const DATA_FORMAT = 3;
+
+/** The version of the data in an engine of lab7a. Version 3 does not concern it, because it has its own checksums. */
+export const LAB_DATA_FORMAT = 2;
 
 /**
  * Explains why data of another format version cannot be used; `undefined` if it can be used.

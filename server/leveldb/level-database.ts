@@ -27,8 +27,3 @@ export const FETCH_BYTES = 256 * 1024;
 export function entriesBytes(entries: readonly LevelEntry[]): number {
   return entries.reduce((sum, [key, value]) => sum + key.length + value.length, 0);
 }
-
-/** A value from LevelDB as a plain `Uint8Array`. It needs no copy, because each value has a buffer of its own. */
-export function plainBytes({ buffer, byteOffset, byteLength }: Uint8Array): Uint8Array {
-  return new Uint8Array(buffer, byteOffset, byteLength);
-}

@@ -1,6 +1,7 @@
 import type { WriteBatch } from '#kit/engine';
 import { CheckedEngine } from '#kit/engines/checked-engine';
 import type { BackendView, EngineBackend } from '#kit/engines/engine-backend';
+import type { TypeKVError } from '#kit/errors';
 
 import { LevelCompactor } from './files/level-compactor';
 import type { Database } from './level-database';
@@ -9,7 +10,7 @@ import { checkFiles } from './files/check-files';
 import { CompactionGuard, currentTables } from './files/compaction-guard';
 import { currentManifest, restoreFirstManifest } from './files/database-files';
 import type { Damage } from './files/file-reader';
-import { checkFormat, recordFormat } from './files/format-file';
+import { checkFormat } from './files/format-file';
 import { MEMTABLE_BYTES } from './files/level-log';
 import type { TableRange } from './files/manifest';
 import { openDatabase } from './files/open-database';
@@ -20,6 +21,7 @@ import { patrolTables } from './files/table-patrol';
 import { Integrity } from './level-integrity';
 import { LevelView } from './level-view';
 import { LevelWriter, type SyncEvents } from './level-writer';
+import { migrate } from './migration';
 import { makeFolder } from '../system/make-folder';
 
 export interface LevelEngineOptions {
@@ -40,6 +42,10 @@ export interface LevelEngineOptions {
    * this many milliseconds, or have added up to 64 MiB. Default: only LevelDB's own compactions free space.
    */
   readonly compactsAfterMs?: number;
+  /** Prints the progress if `open` has to migrate the data of an earlier release. */
+  readonly log?: (line: string) => void;
+  /** Called once if the open engine finds damage. All later reads and writes fail with this error. */
+  readonly damaged?: (error: TypeKVError) => void;
 }
 
 /**
@@ -50,8 +56,8 @@ const OPEN_FILES_MAX = 74;
 
 /**
  * An engine on disk, with LevelDB. `open` fails with `DiskError` if the directory cannot be used, and may be called
- * again. It checks all files, and fails if one of them is damaged: the message names the file. After a failed write,
- * every later write is refused.
+ * again. It checks all files, and fails if one of them is damaged: the message names the file. Then it migrates data of
+ * an earlier format. Each read verifies the checksum of its value. After a failed write, every later write is refused.
  *
  * After a power failure, the engine opens with a prefix of its batches that includes all synced ones: see `LevelLog`. A
  * crash of the process alone loses nothing, unless the engine writes behind.
@@ -68,6 +74,8 @@ class LevelBackend implements EngineBackend {
   readonly #events: SyncEvents;
   readonly #writesBehind: boolean;
   readonly #compactsAfterMs: number | undefined;
+  readonly #log: LevelEngineOptions['log'];
+  #isOpen = false;
   #compactor: LevelCompactor | undefined;
   #database: Database | undefined;
   #guard: CompactionGuard | undefined;
@@ -75,9 +83,12 @@ class LevelBackend implements EngineBackend {
   #synced: SyncedFile | undefined;
   #patrol = new AbortController();
 
-  constructor({ directory, writesBehind = false, compactsAfterMs, ...events }: LevelEngineOptions) {
+  constructor({ directory, writesBehind = false, compactsAfterMs, log, damaged, ...events }: LevelEngineOptions) {
     this.#directory = directory;
-    this.#integrity = new Integrity(directory);
+    this.#integrity = new Integrity(directory, (error) => {
+      if (this.#isOpen) damaged?.(error);
+    });
+    this.#log = log;
     this.#events = events;
     this.#writesBehind = writesBehind;
     this.#compactsAfterMs = compactsAfterMs;
@@ -101,15 +112,16 @@ class LevelBackend implements EngineBackend {
       this.#guard = guard;
       await guard.start();
       const rewrites = await findRewrites(database, tables);
-      recordFormat(this.#directory);
       this.#synced = new SyncedFile(this.#directory);
       await this.#makeDurable(this.#synced, last);
       this.#writer = new LevelWriter(database, this.#synced, last, this.#events);
       if (rewrites.length > 0) await this.#writer.rewrite(rewrites);
+      await migrate({ database, writer: this.#writer, guard, integrity: this.#integrity, log: this.#log });
       if (this.#compactsAfterMs !== undefined)
         this.#compactor = new LevelCompactor(database, this.#writer, this.#compactsAfterMs, () => guard.check());
       this.#patrol = new AbortController();
       void patrolTables(this.#directory, this.#patrol.signal, found, () => currentTables(database));
+      this.#isOpen = true;
     } catch (error) {
       await this.close();
       throw levelError(`cannot open the database in ${this.#directory}`, error);
@@ -135,6 +147,7 @@ class LevelBackend implements EngineBackend {
   }
 
   async close(): Promise<void> {
+    this.#isOpen = false;
     this.#patrol.abort();
     try {
       await this.#compactor?.stop();

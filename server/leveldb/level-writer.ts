@@ -1,15 +1,18 @@
+import { isUint8Array } from 'node:util/types';
+
 import { encodeColumnFamilyKey } from '#kit/codec/column-family-key';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import { ignoreError, type MaybePromise } from '#kit/engines/engine-backend';
 import { TypeKVError } from '#kit/errors';
 
-import type { Database } from './level-database';
+import type { Database, LevelEntry } from './level-database';
 import { levelError } from './level-error';
 import { LevelLog } from './files/level-log';
 import { addNativeGarbage } from './files/native-garbage';
 import type { Rewrite } from './files/split-keys';
 import type { SyncedFile } from './files/synced-file';
 import { type OpenSnapshot, OpenSnapshots } from './open-snapshots';
+import { withChecksum } from './value-checksum';
 import { WrittenKeys } from './written-keys';
 
 // Write-behind is a private speed-up: readers see a write that LevelDB does not have yet, and a store that loses it
@@ -145,10 +148,22 @@ export class LevelWriter {
     await ended;
   }
 
-  /** Writes keys as LevelDB stores them, with a sync. @throws TypeKVError `DiskError` */
+  /**
+   * Writes keys and values as LevelDB stores them, with a sync. A value keeps its checksum, or stays without one,
+   * so a rewrite neither hides damage nor disturbs a migration.
+   * @throws TypeKVError `DiskError`
+   */
   async rewrite(rewrites: readonly Rewrite[]): Promise<void> {
-    const group = this.add([], true);
+    const group = this.groupFor(true);
     for (const [key, value] of rewrites) this.addOperation(group, key, value);
+    this.flush();
+    return group.written;
+  }
+
+  /** Writes values under keys of LevelDB, as one batch with a sync. @throws TypeKVError `DiskError` */
+  async putEntries(entries: readonly LevelEntry[]): Promise<void> {
+    const group = this.groupFor(true);
+    for (const [key, value] of entries) this.addOperation(group, key, withChecksum(key, value));
     this.flush();
     return group.written;
   }
@@ -174,19 +189,19 @@ export class LevelWriter {
   }
 
   private add(batch: WriteBatch, sync: boolean): Group {
-    if (this.failure !== undefined) throw this.failure;
     // Validate all operations first, so that an invalid one does not leave a partial batch in the group.
     const keys = batch.map(checkedKey);
     const group = this.groupFor(sync);
     // One call per operation: LevelDB's adapter takes three times as long for a list of operations.
-    batch.forEach((operation, i) =>
-      this.addOperation(group, keys[i]!, operation.type === 'put' ? operation.value : undefined),
-    );
+    batch.forEach((operation, i) => {
+      const key = keys[i]!;
+      this.addOperation(group, key, operation.type === 'put' ? withChecksum(key, operation.value) : undefined);
+    });
     if (batch.length === 0) this.addOperation(group, NOTHING, undefined);
     return group;
   }
 
-  /** @param value `undefined` deletes the key */
+  /** @param value as LevelDB stores it; `undefined` deletes the key */
   private addOperation(group: Group, key: Uint8Array, value: Uint8Array | undefined): void {
     if (value === undefined) group.batch.del(key);
     else group.batch.put(key, value);
@@ -199,6 +214,7 @@ export class LevelWriter {
    * have to wait for the sync of other batches in its group, but never causes a sync.
    */
   private groupFor(sync: boolean): Group {
+    if (this.failure !== undefined) throw this.failure;
     const last = this.groups.at(-1);
     if (last !== undefined && last.bytes < GROUP_BYTES_MAX && last.followers.length === 0) {
       last.sync ||= sync;
@@ -271,7 +287,7 @@ export class LevelWriter {
  * @throws TypeKVError `UnknownColumnFamily`; `InvalidArgument` if the value is not bytes
  */
 function checkedKey(operation: WriteOperation): Uint8Array {
-  if (operation.type === 'put' && !ArrayBuffer.isView(operation.value))
+  if (operation.type === 'put' && !isUint8Array(operation.value))
     throw new TypeKVError('InvalidArgument', 'a value must be a Uint8Array');
   return encodeColumnFamilyKey(operation.cf, operation.key);
 }

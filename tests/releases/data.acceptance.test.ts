@@ -2,16 +2,17 @@
  * Goal: the data and the exports of every release open whole. Method: start a cluster on a directory which the release
  * wrote (`sampleCluster`). Read everything, then continue to write.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { PROJECT_ROOT } from '#grader/root';
+import { PROJECT_ROOT, TYPESCRIPT_HOOK } from '#grader/root';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { textOf } from '#kit/bytes';
 import { connect } from '#server/connect/connect';
 import type { Data } from '#server/connect/data';
 import type { Database } from '#server/connect/database';
+import { killMigration, migratedEntries, oldEntries } from '#server/leveldb/testing/old-database';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
 import { freePorts } from '#server/supervisor/free-ports';
@@ -39,6 +40,22 @@ async function entriesOf(data: Data): Promise<string[][]> {
   for await (const { key, value } of data.scan()) entries.push([textOf(key), textOf(value)]);
   return entries;
 }
+
+test.each(RELEASED_FILES.releasesWith('data'))(
+  'release %s keeps each entry if its migration is killed',
+  async (release) => {
+    const [intact, killed] = [0, 1].map(() => mkdtempSync(join(tmpdir(), 'typekv-released-'))) as [string, string];
+    for (const directory of [intact, killed]) RELEASED_FILES.restore(release, directory, 'data');
+    const folders = readdirSync(killed).filter((name) => /^(?:store|scheduler)-\d+$/.test(name));
+    expect(folders).toContain('store-1');
+    for (const [i, folder] of folders.entries()) {
+      // Each folder is killed at another step, from the replacement of FORMAT to the end of the only batch.
+      expect(killMigration(join(killed, folder), 4 - (i % 4), TYPESCRIPT_HOOK)).toBe(true);
+      expect(await migratedEntries(join(killed, folder))).toEqual(await oldEntries(join(intact, folder)));
+    }
+    for (const directory of [intact, killed]) rmSync(directory, { recursive: true });
+  },
+);
 
 describe.each(RELEASED_FILES.releasesWith('data'))('release %s', (release) => {
   const typekv = new CheckoutProgram(PROJECT_ROOT);

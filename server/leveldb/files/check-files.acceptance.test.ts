@@ -16,6 +16,7 @@ let directory: string;
 beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'typekv-files-'))));
 afterEach(() => rmSync(directory, { recursive: true }));
 
+/** The first write of each database is its format record. */
 const check = (): Promise<number> => checkFiles(directory, readSynced(directory));
 
 /**
@@ -53,20 +54,22 @@ async function unnoticed(name: string): Promise<number[]> {
 test('a changed bit is noticed at every place that matters, and the message names the file', async () => {
   await write(3, 30);
   await write(3, 30);
-  await expect(check()).resolves.toBe(12);
+  await expect(check()).resolves.toBe(13);
   const [table, ...more] = files(/\.ldb$/);
   expect(more).toEqual([]);
   for (const name of files(/^CURRENT|^MANIFEST|\.log$/)) expect([name, await unnoticed(name)]).toEqual([name, []]);
   const end = readFileSync(join(directory, table!)).length;
-  // The footer has unused padding between its two block handles and the magic number.
-  expect((await unnoticed(table!)).filter((at) => at < end - 42 || at >= end - 8)).toEqual([]);
+  // The footer has unused padding between its two block handles and the magic number. If the top bit of the byte
+  // before it is set, that varint continues with a zero of the padding, and keeps its value.
+  const isUnused = (at: number): boolean => (at >= end - 42 && at < end - 8) || (at === end - 43 && at % 8 === 7);
+  expect((await unnoticed(table!)).filter((at) => !isUnused(at))).toEqual([]);
 });
 
 test('tables with many blocks, compressed or not, and logs of many blocks are accepted', async () => {
   await write(3_000, 2_000, NO_SYNC);
   await write(300, 2_000, NO_SYNC);
   expect(files(/\.ldb$/).length).toBeGreaterThan(1);
-  await expect(check()).resolves.toBe(6_600);
+  await expect(check()).resolves.toBe(6_601);
 });
 
 test.each([/^CURRENT/, /^MANIFEST/, /\.log$/, /\.ldb$/])('a missing file %s is named', async (pattern) => {
@@ -79,7 +82,7 @@ test.each([/^CURRENT/, /^MANIFEST/, /\.log$/, /\.ldb$/])('a missing file %s is n
 
 describe('the end of a log that cannot be read', () => {
   /**
-   * Writes 9 operations with a sync and one more without, modifies LevelDB's log file, and then verifies the database.
+   * Writes 10 operations with a sync and one more without, modifies LevelDB's log file, and verifies the database.
    * @param change returns the modified log. It receives the log's bytes, and the length that the log had after the last
    *   sync
    */
@@ -97,11 +100,11 @@ describe('the end of a log that cannot be read', () => {
   }
 
   test('is an interrupted write if no synced write is missing', async () => {
-    await expect(after((bytes) => bytes.subarray(0, -1))).resolves.toBe(9);
+    await expect(after((bytes) => bytes.subarray(0, -1))).resolves.toBe(10);
   });
 
   test('is an interrupted write if a power failure left zeros in it', async () => {
-    await expect(after((bytes, synced) => bytes.fill(0, synced + 1_000, synced + 1_800))).resolves.toBe(9);
+    await expect(after((bytes, synced) => bytes.fill(0, synced + 1_000, synced + 1_800))).resolves.toBe(10);
   });
 
   test('is damage if a synced write is missing', async () => {
@@ -121,7 +124,7 @@ test('a log of an earlier version, which recorded no synced writes, is accepted 
   rmSync(join(directory, 'SYNCED'));
   const [log] = files(/\.log$/).map((name) => join(directory, name));
   writeFileSync(log!, readFileSync(log!).subarray(0, -1));
-  await expect(check()).resolves.toBe(4);
+  await expect(check()).resolves.toBe(5);
 });
 
 test('a start finds damage that has changed neither the size nor the time of a table', async () => {
@@ -191,12 +194,12 @@ describe('after a power failure', () => {
 
   test('a hole in synced writes is damage even if the manifest has counted them, as after a compaction', async () => {
     const { log } = await writeLog(() => SYNC);
-    // A complete record of two bytes, which sets the last sequence number to 8.
-    const record = Buffer.from([0, 0, 0, 0, 2, 0, 1, 4, 8]);
+    // A complete record of two bytes, which sets the last sequence number to 9.
+    const record = Buffer.from([0, 0, 0, 0, 2, 0, 1, 4, 9]);
     const checksum = crc32c(record, 6);
     record.writeUInt32LE((((checksum >>> 15) | (checksum << 17)) + 0xa282ead8) >>> 0);
     appendFileSync(join(directory, files(/^MANIFEST/)[0]!), record);
-    await expect(check()).resolves.toBe(8);
+    await expect(check()).resolves.toBe(9);
     zero(log, 24_576, 28_672);
     await expect(check()).rejects.toThrow('.log is damaged');
   });

@@ -61,6 +61,23 @@ export class CompactionGuard {
     return this.inTurn(() => this.checkReplaced());
   }
 
+  /**
+   * Verifies the current tables, too.
+   * @throws Error of the file system if a table cannot be read for another reason than damage
+   */
+  async checkAll(): Promise<void> {
+    await this.check();
+    try {
+      for (const [number, length] of currentTables(this.database))
+        await checkTableFile(this.database.location, number, length).catch(unlessMissing);
+    } catch (error) {
+      if (!(error instanceof Damage)) throw error;
+      this.found(error);
+    }
+    // This verifies the tables that were missing because a compaction has replaced them meanwhile.
+    await this.check();
+  }
+
   /** Makes a last check. The tables stay held, because a compaction can still end while the database closes. */
   stop(): Promise<void> {
     clearTimeout(this.timer);

@@ -1,7 +1,9 @@
-import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { DATA_FORMAT, formatProblem } from '../data-format';
+import { writeDurably } from '#server/system/files';
+
+import { DATA_FORMAT, formatProblem, LAB_DATA_FORMAT } from '../data-format';
 import { Damage } from './file-reader';
 
 /**
@@ -36,8 +38,8 @@ export function engineOf(directory: string): EngineName | undefined {
 }
 
 /**
- * Checks the format version and the engine of the data in a directory. The first releases did not record a version;
- * their data is version 1.
+ * Checks the format version and the engine of the data in a directory. The file may be missing, because the first
+ * releases did not write it. Whether the data need a migration is recorded in the database itself.
  * @throws Damage if the version is unknown, or if the data belong to another engine
  */
 export function checkFormat(directory: string, engine: EngineName = 'level'): void {
@@ -55,23 +57,17 @@ export function checkFormat(directory: string, engine: EngineName = 'level'): vo
   if (problem !== undefined) throw new Damage(`${NAME} cannot be used: ${problem}`);
 }
 
-/** Records the version that this release writes. Only the process that has the database open may do this. */
+/** Records this release's version, atomically. Only the process that has the database open may do this. */
 export function recordFormat(directory: string, engine: EngineName = 'level'): void {
   const file = join(directory, NAME);
-  const text = `TypeKV data format ${DATA_FORMAT}${engine === 'level' ? '' : `, engine ${engine}`}\n`;
-  if (read(file) === text) return;
-  const descriptor = openSync(file, 'w');
-  try {
-    writeSync(descriptor, text);
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
+  const format = engine === 'level' ? `${DATA_FORMAT}` : `${LAB_DATA_FORMAT}, engine ${engine}`;
+  const text = `TypeKV data format ${format}\n`;
+  if (read(file) !== text) writeDurably(file, text);
 }
 
 function read(file: string): string | undefined {
   try {
-    // A power failure can leave the file without its content.
+    // Earlier releases wrote the file in place, so a power failure could leave it without its content.
     return readFileSync(file, 'latin1').replaceAll('\0', '') || undefined;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;

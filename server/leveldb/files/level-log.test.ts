@@ -152,6 +152,9 @@ test('the same holds for the switches of compactions, and no write overtakes the
 });
 
 test('of small unsynced writes, only the first one of a log is synced', async () => {
+  // A new database would begin its log with the format record.
+  await open();
+  await engine.close();
   const observer = new Observer();
   await open();
   for (let i = 0; i < 100; i++) await engine.write([put('a', '1')], NO_SYNC);

@@ -30,7 +30,8 @@ function paths(pattern: RegExp): string[] {
 }
 
 /**
- * Makes two synced writes, each in a log of its own. The manifest counts both of them, as it does after a compaction.
+ * Makes two synced writes after the format record, each in a log of its own. The manifest counts all three, as it does
+ * after a compaction.
  * @param isFlushed whether LevelDB has turned the older log into a table
  */
 async function writeTwoLogs(isFlushed: boolean): Promise<void> {
@@ -42,8 +43,8 @@ async function writeTwoLogs(isFlushed: boolean): Promise<void> {
   while (paths(/\.log$/).length > 1) await sleep(5);
   await engine.close();
   if (!isFlushed) for (const [path, bytes] of beforeFlush) writeFileSync(path, bytes);
-  // A complete record of two bytes, which sets the last sequence number to 2.
-  const record = Buffer.from([0, 0, 0, 0, 2, 0, 1, 4, 2]);
+  // A complete record of two bytes, which sets the last sequence number to 3.
+  const record = Buffer.from([0, 0, 0, 0, 2, 0, 1, 4, 3]);
   const checksum = crc32c(record, 6);
   record.writeUInt32LE((((checksum >>> 15) | (checksum << 17)) + 0xa282ead8) >>> 0);
   appendFileSync(paths(/^MANIFEST/)[0]!, record);
@@ -55,7 +56,7 @@ test.each([
   { log: 'the newer log', isFlushed: false, index: 1 },
 ])('$log is named if it is cut, emptied, zeroed or deleted', async ({ isFlushed, index }) => {
   await writeTwoLogs(isFlushed);
-  await expect(check()).resolves.toBe(2);
+  await expect(check()).resolves.toBe(3);
   const path = paths(/\.log$/)[index]!;
   const name = path.slice(directory.length + 1);
   const bytes = readFileSync(path);
@@ -82,19 +83,19 @@ test('the first write of a log may be cut off if it was not acknowledged', async
   await writeTwoLogs(false);
   const [, newer] = paths(/\.log$/);
   const synced = new SyncedFile(directory);
-  synced.record(1, 3);
+  synced.record(2, 3);
   synced.close();
   for (const length of [statSync(newer!).size - 1, 0]) {
     writeFileSync(newer!, readFileSync(newer!).subarray(0, length));
-    await expect(check()).resolves.toBe(2);
+    await expect(check()).resolves.toBe(3);
   }
 });
 
 test('the number of the log is ignored after an earlier release has recorded a write', async () => {
   await writeTwoLogs(true);
   expect(readSyncedLog(directory)).toBeGreaterThan(0);
-  const number = '3'.padStart(16, '0');
+  const number = '4'.padStart(16, '0');
   const checksum = crc32c(Buffer.from(number)).toString(16).padStart(8, '0');
   writeFileSync(join(directory, 'SYNCED'), `${number} ${checksum}\n`, { flag: 'r+' });
-  expect([readSynced(directory), readSyncedLog(directory)]).toEqual([3, 0]);
+  expect([readSynced(directory), readSyncedLog(directory)]).toEqual([4, 0]);
 });

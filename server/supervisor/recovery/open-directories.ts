@@ -1,4 +1,4 @@
-/** Opens the disks in the directories of a stopped cluster. It writes no data. */
+/** Opens the disks in the directories of a stopped cluster. It changes no data, but an engine may migrate them. */
 import { join } from 'node:path';
 
 import { canBeSameCluster, isIdentity, UPGRADED } from '#cluster/cluster-identity';

@@ -1,6 +1,7 @@
 /**
  * Goal: a key whose versions an earlier release has split over two tables keeps its newest value. Method: provoke the
- * bug of LevelDB without the engine, open the engine once, and then read without it again.
+ * bug of LevelDB without the engine, open the engine once, and then read without it again. The keys have no
+ * checksums yet, so the engine also migrates them.
  */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -10,6 +11,9 @@ import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 
 import { LevelEngine } from '../level-engine';
+import { killMigration } from '../testing/old-database';
+
+const HOOK = require.resolve('#harness/typescript/register');
 
 const TABLE_BYTES = 1024 * 1024;
 
@@ -44,9 +48,19 @@ async function split(database: ClassicLevel, newer: string | undefined): Promise
   await snapshot.close();
 }
 
-async function readAfterMove(database: ClassicLevel): Promise<string | undefined> {
+/** The value without its checksum. */
+async function readKey(database: ClassicLevel): Promise<string | undefined> {
+  const stored = await database.get<string, Buffer>(KEY, { valueEncoding: 'buffer' });
+  return stored?.subarray(0, -4).toString();
+}
+
+async function moveDown(database: ClassicLevel): Promise<void> {
   await database.compactRange('a', 'a');
-  return database.get(KEY);
+}
+
+async function readAfterMove(database: ClassicLevel): Promise<string | undefined> {
+  await moveDown(database);
+  return readKey(database);
 }
 
 async function openEngine(): Promise<void> {
@@ -63,7 +77,16 @@ test.each(['new', undefined])('the newer version %j stays in effect when its tab
 
 test('the newer value comes back if its table has already moved down', async () => {
   await withLevel((database) => split(database, 'new'));
-  expect(await withLevel(readAfterMove)).toBe('old');
+  await withLevel(moveDown);
+  expect(await withLevel((database) => database.get(KEY))).toBe('old');
   await openEngine();
-  expect(await withLevel((database) => database.get(KEY))).toBe('new');
+  expect(await withLevel(readKey)).toBe('new');
+});
+
+// The first step is during the repair. The later ones are in the migration.
+test.each([1, 2, 4, 6])('a deleted key stays deleted if the first start is killed at step %d', async (step) => {
+  await withLevel((database) => split(database, undefined));
+  expect(killMigration(directory, step, HOOK)).toBe(true);
+  await openEngine();
+  expect(await withLevel(readAfterMove)).toBeUndefined();
 });
