@@ -13,31 +13,12 @@ test('a store counts as heard for a few seconds, and so does a snapshot', () => 
   expect(contacts.inspect()).toEqual({ heard: [], receivesSnapshot: false });
 });
 
-test('a store whose connection has ended is not heard, even if its last messages arrive late', () => {
+test('a store whose stream has ended is not heard until it sends again', () => {
   const contacts = new RecentContacts(() => nowMs);
   contacts.hear(2);
-  contacts.disconnected(2, true);
-  nowMs += 10;
+  contacts.hear(3);
+  contacts.forget(2);
+  expect(contacts.inspect().heard).toEqual([3]);
   contacts.hear(2);
-  expect(contacts.inspect().heard).toEqual([]);
-});
-
-test('a store that sends messages is heard, although each attempt to connect to it fails', () => {
-  const contacts = new RecentContacts(() => nowMs);
-  contacts.disconnected(2, true);
-  for (let attempt = 0; attempt < 20; attempt++) {
-    nowMs += 3_000;
-    contacts.hear(2);
-    contacts.disconnected(2, false);
-    expect(contacts.inspect().heard).toEqual([2]);
-  }
-});
-
-test('a store that stops soon after it was reached is not heard, although earlier attempts had failed', () => {
-  const contacts = new RecentContacts(() => nowMs);
-  contacts.disconnected(2, false);
-  nowMs += 3_000;
-  contacts.hear(2);
-  contacts.disconnected(2, true);
-  expect(contacts.inspect().heard).toEqual([]);
+  expect(contacts.inspect().heard).toEqual([3, 2]);
 });

@@ -5,15 +5,19 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { RegionRequests } from '#cluster/client/region-requests';
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
+import { ClusterIdentity } from '#cluster/cluster-identity';
 import { GrpcConnection } from '#server/grpc/client/grpc-connection';
+import { GrpcTransport } from '#server/grpc/raft/grpc-transport';
 import { wholeRegion } from '#cluster/keys/whole-region';
 import { requireModule } from '#harness/testing/require-module';
 import { bytesOf } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#kit/limits';
 import { CommitRequest, GetRequest, Op, PrewriteRequest } from '#kit/wire/kvrpc';
+import { RaftMessage } from '#kit/wire/raft-server';
 
 import { freePorts } from '#server/supervisor/free-ports';
 import { ProcessRuntime } from '#server/system/process-runtime';
@@ -24,20 +28,23 @@ const [KEY, VALUE] = [bytesOf('key'), bytesOf('value')];
 /** A timestamp too large for a JavaScript number, so that a loss of precision would show. */
 const START = 2n ** 60n + 1n;
 
+const identity = '0123456789abcdef';
+
 let directory: string;
+let address: string;
 let store: RunningStore;
 let connection: GrpcConnection;
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'typekv-'));
   const port = await freePorts(1);
-  const address = `127.0.0.1:${port}`;
+  address = `127.0.0.1:${port}`;
   let leads = (): void => undefined;
   const elected = new Promise<void>((resolve) => (leads = resolve));
   const failed = (error: unknown): void => {
     throw error;
   };
-  const options = { storeId: 1, addresses: [[1, address]] as const, directory, wasInitialized: false };
+  const options = { storeId: 1, identity, addresses: [[1, address]] as const, directory, wasInitialized: false };
   const code = { load: requireModule, schedulerCode: { load: requireModule } };
   store = await runStore(options, code, { initialized: async () => undefined, leads, failed });
   connection = new GrpcConnection(new Map([[1, address]]));
@@ -105,4 +112,21 @@ test('the transaction client works over gRPC', async () => {
   expect((await writer.commit()).kind).toBe('committed');
   const entries = await (await client.begin()).scan({ limit: 10 });
   expect(entries.map(({ key }) => new TextDecoder().decode(key))).toEqual(['a', 'b', 'c', 'key']);
+});
+
+test('a store stops testifying that another one runs as soon as the stream from that one has ended', async () => {
+  const heard = async () => (await store.inspect()).heard;
+  const other = new GrpcTransport(new Map([[1, address]]), {
+    cluster: new ClusterIdentity(identity),
+    sender: { storeId: 2, address },
+  });
+  other.send(RaftMessage.create({ regionId: 99, fromPeer: { id: 2, storeId: 2 }, toPeer: { id: 1, storeId: 1 } }));
+  for (let attempt = 0; attempt < 2_000 && (await heard())?.length === 0; attempt++) await sleep(10);
+  expect(await heard()).toEqual([2]);
+  // The clock stands still, so that the testimony cannot simply expire.
+  const clock = jest.spyOn(performance, 'now').mockReturnValue(performance.now());
+  other.close();
+  for (let attempt = 0; attempt < 500 && (await heard())?.length === 1; attempt++) await sleep(10);
+  expect(await heard()).toEqual([]);
+  clock.mockRestore();
 });

@@ -27,9 +27,8 @@ export interface TransportOptions {
   /**
    * Called when the heartbeat connection to a store has ended. This usually means that the store's process has died.
    * It is not called for a connection that has gone silent, because the next one may work at once.
-   * @param wasReached whether the store had answered on this connection
    */
-  readonly disconnected?: (storeId: number, wasReached: boolean) => void;
+  readonly disconnected?: (storeId: number) => void;
 }
 
 /**
@@ -85,9 +84,7 @@ export class GrpcTransport implements Transport {
   private connect(storeId: number): Link | undefined {
     const address = this.directory.get(storeId);
     if (address === undefined) return undefined;
-    const link = new Link({ storeId, address }, this.options, (wasReached) =>
-      this.options.disconnected?.(storeId, wasReached),
-    );
+    const link = new Link({ storeId, address }, this.options, () => this.options.disconnected?.(storeId));
     this.links.set(storeId, link);
     return link;
   }
@@ -119,14 +116,14 @@ class Link {
   constructor(
     { storeId, address }: StoreAddress,
     { security, cluster, sender, lost = () => undefined }: TransportOptions,
-    disconnected: (wasReached: boolean) => void,
+    disconnected: () => void,
   ) {
     const target = { address, security, wanted: cluster && { cluster, storeId } };
     this.channel = new StoreChannel(target);
     this.livenessChannel = new StoreChannel(target);
-    this.liveness = new RaftStream(this.livenessChannel, sender, (reason, wasReached) => {
+    this.liveness = new RaftStream(this.livenessChannel, sender, (reason) => {
       lost(address, reason);
-      if (reason !== NO_ANSWER) disconnected(wasReached);
+      if (reason !== NO_ANSWER) disconnected();
     });
     this.others = new RaftStream(this.channel, sender, (reason) => lost(address, reason));
   }

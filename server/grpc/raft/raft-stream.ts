@@ -57,12 +57,12 @@ export class RaftStream {
   /**
    * @param sender this store's id and address
    * @param lost called when the stream has ended or could not be opened; with a reason, unless the other store closed
-   *   it normally. `wasReached` says that the store had accepted the stream's frames
+   *   it normally
    */
   constructor(
     private readonly channel: StoreChannel,
     private readonly sender?: StoreAddress,
-    private readonly lost: (reason: string | undefined, wasReached: boolean) => void = () => undefined,
+    private readonly lost: (reason: string | undefined) => void = () => undefined,
   ) {}
 
   send(message: RaftMessage): void {
@@ -143,7 +143,7 @@ export class RaftStream {
   }
 
   private report(reason: string | undefined): void {
-    if (this.pausedUntil !== Infinity) this.lost(reason, this.frames !== undefined);
+    if (this.pausedUntil !== Infinity) this.lost(reason);
   }
 
   private reset(): void {

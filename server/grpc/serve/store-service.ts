@@ -35,6 +35,8 @@ export interface StoreHandlers {
   readonly receivesSnapshot?: (bytes: number) => void;
   /** Called when another store opens a stream of Raft messages and announces its address. */
   readonly hear?: (sender: StoreAddress) => void;
+  /** Called when such a stream has ended, after its last message. */
+  readonly streamEnded?: (sender: StoreAddress) => void;
   /** Answers requests for the scheduler, if the store may be the scheduler. */
   readonly scheduler?: SchedulerCalls & Partial<MemberCalls>;
 }
@@ -130,6 +132,7 @@ export class StoreService {
     if (sender !== undefined) this.handlers.hear?.(sender);
     const end = onceEnded(call, (answer) => {
       this.open.delete(end);
+      if (sender !== undefined) this.handlers.streamEnded?.(sender);
       if (answer) done(null, Done.create());
     });
     this.open.add(end);
