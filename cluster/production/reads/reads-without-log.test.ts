@@ -1,6 +1,7 @@
 import { productionConfig } from '#cluster/profiles';
 import { ALL, headerOf, without } from '#cluster/store/testing/driven-cluster';
 import { readCommand } from '#kit/store/command';
+import { MessageType } from '#kit/wire/raft';
 import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
 async function started(): Promise<SteppedStores> {
@@ -85,4 +86,42 @@ test('with members that do not confirm reads, they go through the log', async ()
   await cluster.until(() => answers.length > 0);
   expect(answers).toEqual(['v']);
   expect(cluster.leader(7)!.status().lastIndex).toBe(lastIndex + 1);
+});
+
+/** Makes reads on store 1, one after the other. Returns the stores that each of them has sent a heartbeat to. */
+async function storesAsked(cluster: SteppedStores, reads: number, passes = ALL): Promise<number[][]> {
+  const asked: number[][] = [];
+  cluster.passes = (envelope) => {
+    if (envelope.message?.msgType === MessageType.MsgHeartbeat) asked.at(-1)!.push(envelope.toPeer!.storeId);
+    return passes(envelope);
+  };
+  for (let i = 0; i < reads; i++) {
+    asked.push([]);
+    const answers = readOn(cluster, 1);
+    await cluster.settle();
+    expect(answers).toEqual(['v']);
+  }
+  cluster.passes = passes;
+  return asked;
+}
+
+test('the first read after a tick asks all members, and the next ones only the fastest majority', async () => {
+  const cluster = await started();
+  expect(await storesAsked(cluster, 3)).toEqual([[2, 3], [2], [2]]);
+  await cluster.tick();
+  expect(await storesAsked(cluster, 3, without(2))).toEqual([[2, 3], [3], [3]]);
+});
+
+test('if the only member that was asked falls silent, a read waits until the next tick', async () => {
+  const cluster = await started();
+  await storesAsked(cluster, 2);
+  for (const silent of [2, 3, 2, 3]) {
+    cluster.passes = without(silent);
+    const answers = readOn(cluster, 1);
+    await cluster.settle();
+    expect(answers).toEqual([]);
+    await cluster.tick();
+    expect(answers).toEqual(['v']);
+    await storesAsked(cluster, 1, without(silent));
+  }
 });

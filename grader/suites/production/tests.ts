@@ -72,7 +72,7 @@ export const tests: readonly GradedTest[] = [
     faults: ALL_FAULTS,
     coveragePoints: [...RANDOM_COVERAGE, ...CLUSTER_COVERAGE, ...SQL_COVERAGE, ...FEED_COVERAGE],
     coverageOfParts: {
-      lab5b: ['a read was answered without the log'],
+      lab5b: ['a read was answered without the log', 'a round of ReadIndex asked only a majority'],
       lab5c: ['a region had a learner', 'a region had a joint configuration'],
       lab6a: NEEDS_SQL,
       lab6b: NEEDS_SQL,
