@@ -13,11 +13,14 @@ import {
   type NativeSnapshot,
 } from './level-database';
 
-/** `next` prefetches this many entries, unless it is the iterator's first read: see the README of classic-level. */
-const PREFETCHED_ENTRIES = 1_000;
-
 /** The binding reserves room for each entry that it is asked for: two C++ strings. */
 const NATIVE_ENTRY_BYTES = 64;
+
+/**
+ * The memory of a prefetch of one entry: an estimate. The binding reserves room for 1,000 entries, but a page that is
+ * never touched takes no memory.
+ */
+const PREFETCH_BYTES = 16 * 1024;
 
 /** How much one iterator reads. Both are options of classic-level. */
 interface FetchLimits {
@@ -60,7 +63,6 @@ export class CheckedScan {
     const limits = this.repetition ?? this.estimateLimits(size);
     const { entries, isChecked } = await this.read(rest, limits);
     const bytes = entriesBytes(entries);
-    addNativeGarbage(bytes);
     if (!isChecked) {
       // The entries were larger than estimated. Now we know the limits with which the iterator ends after them.
       this.repetition = { limit: entries.length, highWaterMarkBytes: 2 * bytes };
@@ -83,26 +85,26 @@ export class CheckedScan {
 
   /**
    * `nextv` never asks the binding for more entries than the limit allows, so the binding would not notice the end.
-   * But `next` does, because it prefetches. So `nextv` reads all entries but the last, and `next` reads the last.
+   * But `next` does: unless it is the first read, it prefetches 1,000 entries, as the README of classic-level says. So
+   * `nextv` reads all entries but the last, and `next` reads the last. The binding keeps only its last fetch in memory.
    */
   private async read(range: LevelRange, limits: FetchLimits): Promise<Fetched> {
     const { limit, highWaterMarkBytes } = limits;
     const iterator = this.database.iterator({ ...range, ...limits, snapshot: this.snapshot });
-    let reservedEntries = limit;
     try {
       const entries = await iterator.nextv(limit - 1);
       if (entries.length < limit - 1) {
         // The binding has stopped at the end of the range, or at the high-water mark. One more fetch tells which.
         const more = await iterator.nextv(1);
+        addNativeGarbage(entriesBytes(entries) + NATIVE_ENTRY_BYTES * limit);
         return { entries: [...entries, ...more], isChecked: more.length === 0 };
       }
-      reservedEntries = PREFETCHED_ENTRIES;
       const last = await iterator.next();
+      addNativeGarbage(entriesBytes(last ? [last] : []) + PREFETCH_BYTES);
       if (last === undefined) return { entries, isChecked: true };
       // An entry beyond the high-water mark stops the prefetch before the limit does.
       return { entries: [...entries, last], isChecked: entriesBytes([last]) <= highWaterMarkBytes };
     } finally {
-      addNativeGarbage(NATIVE_ENTRY_BYTES * reservedEntries);
       await iterator.close();
     }
   }
