@@ -19,18 +19,34 @@ for (const capacity of [4_000, undefined])
     openHandles: (engine) => engine.openHandles(),
   });
 
-/** A table in front of a disk that counts its reads, and whose writes a test can delay or fail. */
+/**
+ * A table in front of a disk that counts its reads, and whose writes a test can delay or fail. The read after
+ * `readsUntilFailure` fails, and so do all later ones of its snapshot, as those of a pinned snapshot of LevelDB do.
+ */
 async function started(capacityBytes?: number) {
   const inner = new MemEngine();
-  const disk = { inner, snapshots: 0, iterators: 0, around: (write: () => Promise<void>) => write() };
+  const disk = {
+    inner,
+    snapshots: 0,
+    iterators: 0,
+    readsUntilFailure: Infinity,
+    around: (write: () => Promise<void>) => write(),
+  };
   const snapshot = (): EngineSnapshot => {
     const own = inner.snapshot();
     disk.snapshots++;
+    let hasFailed = false;
+    const read = async <Result>(call: () => Promise<Result>): Promise<Result> => {
+      if (disk.readsUntilFailure-- === 0) hasFailed = true;
+      if (hasFailed) throw new TypeKVError('DiskError', 'cannot read');
+      return call();
+    };
     const iterator: EngineSnapshot['iterator'] = (cf, range) => {
       disk.iterators++;
-      return own.iterator(cf, range);
+      const entries = own.iterator(cf, range);
+      return { next: () => read(() => entries.next()), close: () => entries.close() };
     };
-    return { get: (cf, key) => own.get(cf, key), iterator, close: () => own.close() };
+    return { get: (cf, key) => read(() => own.get(cf, key)), iterator, close: () => own.close() };
   };
   const write: Engine['write'] = (batch, options) => disk.around(() => inner.write(batch, options));
   const engine = new TableEngine(
@@ -76,6 +92,31 @@ test('snapshots between two writes share one snapshot of the disk, and closing o
   one.close();
   expect(await two.get('raft', keyOf(1))).toEqual(bytesOf('a'));
   expect(disk.snapshots).toBe(1);
+});
+
+test.each(['default', 'raft'].flatMap((cf) => [0, 3, 40].map((reads) => ({ cf, reads }))))(
+  'a scan whose read of the disk fails leaves no trace, although its snapshot stays open (%j)',
+  async ({ cf, reads }) => {
+    for (const isDescending of [false, true]) {
+      const { engine, disk } = await started();
+      const values = Array.from({ length: 50 }, (_, i) => String(i));
+      await engine.write(
+        values.map((value, i) => put(i, value, cf)),
+        UNSYNCED,
+      );
+      disk.readsUntilFailure = reads;
+      await expect(scan(engine, cf, { isDescending })).rejects.toThrow('cannot read');
+      expect(await scan(engine, cf)).toEqual(values);
+    }
+  },
+);
+
+test('after a get of the disk has failed, a new snapshot does not share the old one of the disk', async () => {
+  const { engine, disk } = await started();
+  await engine.write([put(1, 'a')], UNSYNCED);
+  disk.readsUntilFailure = 0;
+  await expect(engine.snapshot().get('default', keyOf(1))).rejects.toThrow('cannot read');
+  expect(await engine.snapshot().get('default', keyOf(1))).toEqual(bytesOf('a'));
 });
 
 test('reads of a key at ever later timestamps need the disk only once', async () => {

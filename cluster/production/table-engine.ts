@@ -57,6 +57,7 @@ class TableBackend implements EngineBackend {
   }
 
   view(): BackendView {
+    if (this.epoch?.hasFailed === true) this.endEpoch();
     return new TableView((this.epoch ??= new Epoch(this.table, this.disk)));
   }
 
@@ -71,6 +72,8 @@ class TableBackend implements EngineBackend {
  */
 class Epoch implements TableState {
   readonly version: number;
+  /** After a failed read, the snapshot of the disk may keep failing. So new snapshots must not share it. */
+  hasFailed = false;
   private views = 0;
   private snapshot: EngineSnapshot | undefined;
 
@@ -83,7 +86,7 @@ class Epoch implements TableState {
 
   disk(): EngineSnapshot {
     if (this.views === 0) throw new TypeKVError('ReaderClosed', 'the snapshot was closed: open a new one');
-    return (this.snapshot ??= this.engine.snapshot());
+    return (this.snapshot ??= watchFailures(this.engine.snapshot(), () => (this.hasFailed = true)));
   }
 
   end(): void {
@@ -99,6 +102,21 @@ class Epoch implements TableState {
     this.snapshot?.close();
     this.snapshot = undefined;
   }
+}
+
+function watchFailures(snapshot: EngineSnapshot, failed: () => void): EngineSnapshot {
+  const fail = (error: unknown): never => {
+    failed();
+    throw error;
+  };
+  return {
+    get: (cf, key) => snapshot.get(cf, key).catch(fail),
+    iterator: (cf, range) => {
+      const entries = snapshot.iterator(cf, range);
+      return { next: () => entries.next().catch(fail), close: () => entries.close() };
+    },
+    close: () => snapshot.close(),
+  };
 }
 
 class TableView implements BackendView {
