@@ -77,9 +77,9 @@ export class AsyncCommit {
     const { commitTs, locks } = checked;
     if (commitTs > 0n) return this.commitAt(commitTs);
     if (locks !== undefined) return this.commitAt(commitTimestampOf(locks.map(({ minCommitTs }) => minCommitTs)));
-    // If the transaction has exceeded its maximum lifetime, garbage collection may have deleted its commit records.
-    // Their absence then does not prove that it did not commit.
-    if (this.requests.isTooOld()) return { kind: 'unknown' };
+    // A conflict needs no request for the safe point, because a store refuses prewrites below its own.
+    const isInDoubt = error instanceof Aborted ? this.requests.isTooOld() : await this.requests.mayBeCollected();
+    if (isInDoubt) return { kind: 'unknown' };
     // `checkLocks` has rolled back a key that had no lock. The transaction can never commit now, so it is safe to roll
     // back the other keys.
     this.requests.finishLater(this.requests.rollback());

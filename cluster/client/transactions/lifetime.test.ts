@@ -4,7 +4,8 @@
  */
 import { bytesOf } from '#kit/bytes';
 
-import { put, started } from './testing/sample-transactions';
+import { GarbageCollector } from './garbage-collector';
+import { get, put, started } from './testing/sample-transactions';
 
 test('an older transaction neither reads nor commits, also if the answer came too late', async () => {
   const { cluster } = await started();
@@ -44,6 +45,35 @@ test('if a commit is refused after the lifetime, the outcome is unknown: an earl
     return transaction.commit();
   };
   expect((await cluster.clock.run(run())).kind).toBe('unknown');
+});
+
+test.each([
+  ['two-phase commit', {}, 'kvCommit'],
+  ['one-phase commit', { usesOnePhaseCommit: true }, 'kvPrewrite'],
+  ['async commit', { usesAsyncCommit: true, extendsAsyncLocks: false }, 'kvPrewrite'],
+])('%s: a client that is suspended during a collection does not call its commit aborted', async (_, options, last) => {
+  const { cluster, client: other } = await started();
+  let safePoint = 0n;
+  const collector = new GarbageCollector(cluster.options({ lifetimeMs: 10 }), {
+    updateGcSafePoint: async (next) => (safePoint = next),
+  });
+  const own = cluster.options({ ...options, lockTtlMs: 10, safePoint: async () => safePoint });
+  const send = own.requests.send.bind(own.requests);
+  const sending = jest.spyOn(own.requests, 'send');
+  // The request commits, and its answer is lost. The rest happens long before the client's lifetime of 10 minutes ends.
+  sending.mockImplementation(async (method, ...request) => {
+    const reply = await send(method, ...request);
+    if (method !== last) return reply;
+    sending.mockRestore();
+    await cluster.clock.sleep(100);
+    expect(await other.run((transaction) => get(transaction, 'a'))).toBe('new');
+    await other.run(async (transaction) => put(transaction, 'a', 'newer'));
+    await collector.collect();
+    return method === 'kvCommit' ? send(method, ...request) : { kind: 'unknown' };
+  });
+  const transaction = await cluster.clock.run(cluster.client(own).begin());
+  put(transaction, 'a');
+  expect((await cluster.clock.run(transaction.commit())).kind).toBe('unknown');
 });
 
 test.each([{ lockTtlMs: 0 }, { lifetimeMs: NaN }, { lockWaitMs: -1 }, { lockTtlMs: 0.5 }])(

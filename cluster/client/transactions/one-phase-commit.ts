@@ -85,9 +85,7 @@ export class OnePhaseCommit {
     // If the key is locked, the store could not choose a commit timestamp. `commitTs` is 0 then, and this client falls
     // back to another protocol.
     if (checked.commitTs > 0n || checked.locks !== undefined) return committedAt(checked.commitTs);
-    // After the transaction's lifetime, garbage collection may have deleted its commit record. A missing record then
-    // proves nothing.
-    return this.requests.isTooOld()
+    return (await this.requests.mayBeCollected())
       ? { kind: 'unknown' }
       : { kind: 'aborted', reason: 'a request was lost', isUnanswered: true };
   }

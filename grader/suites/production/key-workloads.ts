@@ -94,7 +94,13 @@ export function clientOptions(
     runtime,
   });
   const timestamps = scheduler.clientFor(client);
-  return { ...options, requests, runtime, timestamp: () => timestamps.timestamp() };
+  return {
+    ...options,
+    requests,
+    runtime,
+    timestamp: () => timestamps.timestamp(),
+    safePoint: () => timestamps.gcSafePoint(),
+  };
 }
 
 /** Runs each operation as a transaction. Its keys have their own prefix, so the scans of other workloads miss them. */

@@ -62,7 +62,15 @@ export async function bootSqlServer(
     runtime,
   });
   const timestamp = (): Promise<bigint> => calls.timestamp();
-  const client = new TransactionClient({ requests, timestamp, runtime, ...lifetimes, ...SQL_CLIENT_OPTIONS });
+  const safePoint = (): Promise<bigint> => calls.gcSafePoint();
+  const client = new TransactionClient({
+    requests,
+    timestamp,
+    safePoint,
+    runtime,
+    ...lifetimes,
+    ...SQL_CLIENT_OPTIONS,
+  });
   const node = new SqlNode({ client, runtime, times, now: () => runtime.now(), log: (line) => runtime.log(line) });
   await untilAnswered(runtime, () => node.start());
   // As a program with a pool of connections does, scripts share sessions, and so the plans that these keep.
