@@ -63,8 +63,9 @@ export class SqlServer {
       connectionId: id,
       parse: (sql, settings) => this.node.parse(sql, settings),
       memory: this.node.memory,
-      startSession: ({ user, database }) => {
+      startSession: async ({ user, database }) => {
         if (!this.loggedIn.has(socket)) this.admit(socket);
+        if (database !== undefined) await this.node.confirmSchema();
         return this.node.session(user, database, client);
       },
       ...(password !== undefined && { password }),

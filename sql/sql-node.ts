@@ -70,6 +70,11 @@ export class SqlNode {
     await upkeep.stop();
   }
 
+  /** See `SchemaNode.confirmSchema`. */
+  confirmSchema(): Promise<void> {
+    return this.shared.node.confirmSchema();
+  }
+
   /** @param connection default: one with the next id */
   session(user = 'root', database?: string, connection?: SessionConnection): SqlSession {
     return new SqlSession(this.shared, { user, database }, connection ?? { id: ++this.lastId });

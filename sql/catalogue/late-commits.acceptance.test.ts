@@ -179,6 +179,32 @@ test('a query after a leap does not read an index that was dropped meanwhile', a
   expect(await run(first, 'SELECT COUNT(*) FROM t WHERE a = 1')).toBe('1');
 });
 
+test.each([
+  ['TRUNCATE t; INSERT INTO t VALUES (1, 5)', 'SELECT a FROM t WHERE id = 1', '5'],
+  ['RENAME TABLE t TO old, u TO t', 'SELECT COUNT(*) FROM t WHERE id = 1', '0'],
+  ['ALTER TABLE t ADD b INT DEFAULT 7', 'SELECT * FROM t WHERE id = 1', '1 1 7'],
+  ['CREATE TABLE v (id INT)', 'SELECT COUNT(*) FROM v', '0'],
+  ['CREATE TABLE v (id INT)', "SELECT COUNT(*) FROM information_schema.tables WHERE table_name = 'v'", '1'],
+  ['CREATE DATABASE other', 'USE other; SELECT DATABASE()', 'other'],
+  ['DROP TABLE t', 'SELECT a FROM t WHERE id = 1', 'error 1146'],
+  ['DROP TABLE t', 'DELETE FROM t WHERE id = NULL', 'error 1146'],
+])('a server that was suspended during %s answers %s with %s', async (change, statements, expected) => {
+  const { time, first, second, run } = await setUp({ ...PROTOCOLS[0], prefetchesTimestamps: true });
+  await run(first, 'COMMIT', 'UPDATE t SET a = 1 WHERE id = 1', 'SELECT SLEEP(0.01)');
+  time.leapMs = GIVEN_UP_MS;
+  await run(second, ...change.split('; '));
+  const answer = run(first, ...statements.split('; ')).catch(({ code }: { code: number }) => `error ${code}`);
+  expect(await answer).toBe(expected);
+});
+
+test('a server that was suspended prepares a statement for a table that was created meanwhile', async () => {
+  const { clock, time, nodes, first, second, run } = await setUp(PROTOCOLS[0]!);
+  time.leapMs = GIVEN_UP_MS;
+  await run(second, 'CREATE TABLE v (id INT)');
+  const columns = await clock.run(first.session.describe(nodes[0]!.parse('SELECT * FROM v')));
+  expect(columns.map(({ name }) => name)).toEqual(['id']);
+});
+
 test('a commit that was waiting when its node gave up the lease does not start', async () => {
   const { options, clock } = await setUp(PROTOCOLS[0]!);
   const node = new SchemaNode(new TransactionClient(options), clock, SCHEMA_TIMES, productionPacing(clock));

@@ -15,7 +15,6 @@ export function planGroups(input: PlanNode, grouping: Grouping, width: number): 
 /** A scan whose aggregation is pushed down. Merges the partial groups that the stores return. */
 class GroupedScan implements PlanNode {
   readonly inputs = [];
-  readonly maxKeys = Infinity;
   readonly line: PlanLine;
   readonly stages: readonly PlanLine[];
 

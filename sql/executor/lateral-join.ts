@@ -20,7 +20,6 @@ export interface LateralJoinOptions {
 export class LateralJoin implements PlanNode {
   readonly inputs: readonly PlanNode[];
   readonly line: PlanLine;
-  readonly maxKeys = Infinity;
 
   constructor(private readonly options: LateralJoinOptions) {
     this.inputs = [options.before, options.query];

@@ -16,7 +16,6 @@ export interface LockedHandle {
 export class LockRows implements PlanNode {
   readonly inputs: readonly PlanNode[];
   readonly line: PlanLine = { step: 'lock rows' };
-  readonly maxKeys = Infinity;
 
   constructor(
     private readonly input: PlanNode,

@@ -15,7 +15,6 @@ const FIRST_RANGES_AT_ONCE = 2;
 /** An index nested-loop join: for each row of the outer side, looks up the matching rows of a table in an index. */
 export class LookupJoin implements PlanNode {
   readonly inputs: readonly PlanNode[];
-  readonly maxKeys = Infinity;
 
   /**
    * @param isOuter whether this is a left outer join: a row without a match is kept, with NULL for the table's columns

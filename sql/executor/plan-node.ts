@@ -44,14 +44,7 @@ export interface PlanNode {
    */
   readonly stages?: readonly PlanLine[];
   readonly inputs: readonly PlanNode[];
-  /** The maximum number of keys that the step itself reads or locks. Default: none. */
-  readonly maxKeys?: number;
   rows(execution: Execution): AsyncGenerator<readonly Row[]>;
-}
-
-/** The maximum number of keys that a plan reads or locks, without those of subqueries in expressions. */
-export function maxKeysOf({ inputs, maxKeys = 0 }: PlanNode): number {
-  return inputs.reduce((sum, input) => sum + maxKeysOf(input), maxKeys);
 }
 
 /** The usual maximum number of rows in a batch. A step that does little for each row pauses only between batches. */

@@ -5,8 +5,7 @@ import { rowKey } from '#kit/sql/keys';
 import type { Value } from '#kit/sql/value';
 import type { Execution, RowReader } from './plan-node';
 import { type EntrySource, readEntry } from './read-entry';
-import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
-import { AssertionError, assert } from '#kit/assert';
+import { AssertionError } from '#kit/assert';
 
 /** The access path through which a statement reads rows: the table itself, or an index. */
 export interface TableAccess extends EntrySource {
@@ -113,25 +112,17 @@ export async function readRows(
   return keys.flatMap((key, i) => (values[i] === undefined ? [] : [readEntry({ table }, { key, value: values[i] })]));
 }
 
-const TOO_MANY = 'a plan for one key reads more than that';
-
-/** A reader for a plan that reads at most one key. It reads the key's newest value, without a transaction. */
-export function singleRead(client: Pick<TransactionClient, 'getNewest'>): RowReader {
-  let count = 0;
-  const refuse = (): never => {
-    throw new AssertionError(TOO_MANY);
-  };
-  return {
-    batchGet(keys) {
-      count += keys.length;
-      assert(count <= 1, TOO_MANY);
-      return Promise.all(keys.map((key) => client.getNewest(key)));
-    },
-    scanPage: refuse,
-    scanPageBack: refuse,
-    lock: refuse,
-    compute: refuse,
-    byRegion: refuse,
-    hasWritten: refuse,
-  };
+function refuseRead(): never {
+  throw new AssertionError('a plan without tables reads a key');
 }
+
+/** The reader of a plan without tables, which needs no snapshot. */
+export const NO_READS: RowReader = {
+  batchGet: refuseRead,
+  scanPage: refuseRead,
+  scanPageBack: refuseRead,
+  lock: refuseRead,
+  compute: refuseRead,
+  byRegion: refuseRead,
+  hasWritten: refuseRead,
+};

@@ -71,6 +71,6 @@ test.each([
 
 test('a statement that is only prepared keeps no values', async () => {
   const { node, session } = await start();
-  session.session.describe(node.parse(`SELECT ${CONSTANT}`));
+  await session.session.describe(node.parse(`SELECT ${CONSTANT}`));
   expect(node.memory.rows.usedBytes).toBe(0);
 });

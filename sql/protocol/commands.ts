@@ -152,7 +152,7 @@ export class CommandHandler {
   private async prepare(text: Buffer): Promise<void> {
     const { session, settings } = this;
     const parsed = await this.parsePrepared(text, settings);
-    const columns = session.describe(parsed.statement);
+    const columns = await session.describe(parsed.statement);
     const id = this.prepared.add({ text, settings, database: session.database }, parsed);
     this.responses.prepared(id, parsed.statement.parameters, columns);
   }
@@ -172,9 +172,10 @@ export class CommandHandler {
     return found;
   }
 
-  private listFields(table: string, wildcard: string): void {
+  private async listFields(table: string, wildcard: string): Promise<void> {
     const pattern = likePattern(wildcard.toLowerCase() || '%', '\\');
-    const columns = this.session.describe(parse(`SELECT * FROM ${quotedName(table)}`));
+    await this.session.confirmSchema();
+    const columns = await this.session.describe(parse(`SELECT * FROM ${quotedName(table)}`));
     this.responses.fields(columns.filter(({ name }) => pattern.test(name.toLowerCase())));
   }
 

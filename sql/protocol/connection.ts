@@ -32,7 +32,7 @@ export interface ClientConnectionOptions {
   readonly encrypt?: (stream: Duplex) => Duplex;
   readonly parse: Parse;
   readonly memory: ServerMemory;
-  readonly startSession: (login: Pick<Login, 'user' | 'database'>) => SqlSession;
+  readonly startSession: (login: Pick<Login, 'user' | 'database'>) => Promise<SqlSession>;
 }
 
 /**
@@ -94,7 +94,7 @@ export class ClientConnection {
     await this.authenticate(login);
     this.commands?.close();
     const { startSession, parse, memory } = this.options;
-    const session = startSession(login);
+    const session = await startSession(login);
     this.commands = new CommandHandler(this.packets, session, login.capabilities, parse, memory);
     session.setNames(login.characterSet);
     this.commands.acknowledge();

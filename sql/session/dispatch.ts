@@ -53,8 +53,7 @@ export function dispatch(
 }
 
 /** The result columns of a statement; none if it returns no rows. */
-export function columnsOf(state: SessionState, run: StatementRun, node: StatementNode): readonly ResultColumn[] {
-  const planner = run.planner(state.shared.node.current);
+export function columnsOf(state: SessionState, planner: Planner, node: StatementNode): readonly ResultColumn[] {
   if (node.kind === 'select' || node.kind === 'union') return planner.plan(node).columns;
   if (node.kind === 'show') return planShow(planner, node, state.serverInfo).columns;
   return node.kind === 'explain' ? planExplain(planner, node.statement).columns : [];
@@ -99,6 +98,7 @@ async function control(
     case 'unlockTables':
       return tableLocks.isHolding && transaction.commit().finally(() => tableLocks.unlock());
     case 'use':
+      await state.shared.node.confirmSchema();
       return useDatabase(state, node.database);
     case 'set':
       return setVariables(state, run, node);

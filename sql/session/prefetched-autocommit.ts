@@ -30,7 +30,10 @@ export async function tryPrefetchedAutocommit(
   try {
     const result = await work(tracked);
     if (mustGiveWay(turns, tracked)) return undefined;
+    const { hasMutations } = tracked.transaction;
     const { kind } = await commit(tracked);
+    // Without a write, no fence has proven that the schema is current.
+    if (!hasMutations) return undefined;
     if (kind === 'committed') cover('a statement committed with a prefetched timestamp');
     if (kind === 'aborted') cover('a statement with a prefetched timestamp had a conflict, and was repeated');
     if (kind !== 'unknown') return kind === 'committed' ? result : undefined;

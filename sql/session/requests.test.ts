@@ -38,10 +38,10 @@ beforeAll(async () => {
 });
 
 test.each([
-  ['SELECT * FROM t WHERE id = 2', '2 20 200', 'kvGet'],
-  ['SELECT v + 1 FROM t WHERE id = 2 AND v > 0 ORDER BY v LIMIT 1', '201', 'kvGet'],
-  ['SELECT COUNT(*) FROM t WHERE id = 3', '0', 'kvGet'],
-  ['SELECT id FROM t WHERE u = 20', '2', 'kvGet'],
+  ['SELECT * FROM t WHERE id = 2', '2 20 200', 'timestamp kvGet'],
+  ['SELECT v + 1 FROM t WHERE id = 2 AND v > 0 ORDER BY v LIMIT 1', '201', 'timestamp kvGet'],
+  ['SELECT COUNT(*) FROM t WHERE id = 3', '0', 'timestamp kvGet'],
+  ['SELECT id FROM t WHERE u = 20', '2', 'timestamp kvGet'],
   ['SELECT 1 + 1', '2', ''],
   ['SELECT @@version_comment', 'TypeKV', ''],
   ['SELECT v FROM t WHERE u = 20', '200', 'timestamp kvGet kvGet'],

@@ -25,6 +25,7 @@ export async function runDefinition(state: SessionState, run: StatementRun, node
       'ER_LOCK_OR_ACTIVE_TRANSACTION',
       "Can't execute the given command because you have active locked tables",
     );
+  await shared.node.confirmSchema();
   await run.whenUnlocked(() =>
     shared.node.withSchema(async (schema) => {
       for (const table of changedBy(node, schema))
