@@ -1,5 +1,6 @@
 import type { EventSubject } from '#harness/simulation/event-queue';
 import type { HeldWaits, Wait } from '#harness/simulation/held-waits';
+import type { SimulatedClock } from '#harness/simulation/simulated-clock';
 import type { Simulation } from '#harness/simulation/simulation';
 import { toMicroseconds } from '#harness/simulation/simulation';
 
@@ -15,6 +16,8 @@ export interface IncarnationHost {
   delayMs(): number;
   /** Default: no wait is ever held. */
   readonly waits?: HeldWaits;
+  /** Timers stand still while this clock does. Default: they never do. */
+  readonly clock?: Pick<SimulatedClock, 'lostMicroseconds'>;
 }
 
 /**
@@ -106,7 +109,7 @@ export class Incarnation {
       if (!cancelled) this.guard(run);
     };
     const wait: Wait = { kind: 'timer', name: delay };
-    const event = this.simulation.schedule(delay + this.slowness(), () => this.end(wait, wake), this.timers);
+    const event = this.startTimer(delay + this.slowness(), () => this.end(wait, wake));
     const cancel = (): void => {
       cancelled = true;
       event.run = undefined;
@@ -130,8 +133,22 @@ export class Incarnation {
           reject(error as Error);
         }
       };
-      this.simulation.schedule(delay + this.slowness(), () => this.end(wait, settle), subject);
+      const end = (): void => this.end(wait, settle);
+      if (subject === this.timers) this.startTimer(delay + this.slowness(), end);
+      else this.simulation.schedule(delay + this.slowness(), end, subject);
     });
+  }
+
+  /** If the clock has stood still while the timer was running, the timer waits for that time again after the pause. */
+  private startTimer(delay: number, expire: () => void): ReturnType<Simulation['schedule']> {
+    const { clock } = this.host;
+    const lostBefore = clock?.lostMicroseconds() ?? 0;
+    const run = (): void => {
+      const lost = (clock?.lostMicroseconds() ?? 0) - lostBefore;
+      if (lost === 0) expire();
+      else this.wake(() => this.startTimer(lost, expire));
+    };
+    return this.simulation.schedule(delay, run, this.timers);
   }
 
   private end(wait: Wait | undefined, run: () => void): void {

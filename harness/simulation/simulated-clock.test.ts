@@ -37,3 +37,25 @@ test('a clock has an offset and a drift', async () => {
 test('a clock that the store has read does not go backwards', async () => {
   expect(await readings(false)).toEqual([0, 10.1, 20.2, 30.3]);
 });
+
+test('a pause that stops the clock also stops the timers, and the clock never makes up for it', async () => {
+  const woke: [clockMs: number, virtualMs: number][] = [];
+  await runStores(
+    async (context) => {
+      const store = context.store(async ({ runtime }) => runtime);
+      await store.start();
+      context.injectFaults([store], { untilMs: 200 });
+      const runtime = store.service!;
+      const note = (): void => void woke.push([runtime.now(), context.simulation.now / 1_000]);
+      runtime.setTimer(30, note);
+      const cancelled = runtime.setTimer(40, note);
+      void context.simulation.sleep(115).then(() => cancelled.cancel());
+      await runtime.sleep(150).then(note);
+    },
+    { faults: [{ kind: 'pause', store: 1, stopsClock: true, fromMs: 10, toMs: 110 }] },
+  );
+  expect(woke).toEqual([
+    [30, 130],
+    [150, 250],
+  ]);
+});

@@ -6,6 +6,9 @@ export class SimulatedClock {
   /** Milliseconds of this clock per virtual millisecond. */
   private rate = 1;
   private wasRead = false;
+  /** The virtual time at which the clock was stopped, in microseconds; `undefined` while it runs. */
+  private stoppedAt: number | undefined;
+  private lostInEarlierStops = 0;
 
   constructor(private readonly simulation: Simulation) {}
 
@@ -26,6 +29,21 @@ export class SimulatedClock {
     return jump;
   }
 
+  /** Makes the clock stand still until `resume`. It never makes up for that time. */
+  stop(): void {
+    this.stoppedAt ??= this.simulation.now;
+  }
+
+  resume(): void {
+    this.lostInEarlierStops = this.lostMicroseconds();
+    this.stoppedAt = undefined;
+  }
+
+  /** How long the clock has stood still so far, in virtual microseconds. */
+  lostMicroseconds(): number {
+    return this.lostInEarlierStops + (this.stoppedAt === undefined ? 0 : this.simulation.now - this.stoppedAt);
+  }
+
   /** The time that the store sees, in milliseconds. */
   read(): number {
     this.wasRead = true;
@@ -37,7 +55,7 @@ export class SimulatedClock {
   }
 
   private virtualMs(): number {
-    return this.simulation.now / MICROSECONDS_PER_MILLISECOND;
+    return (this.simulation.now - this.lostMicroseconds()) / MICROSECONDS_PER_MILLISECOND;
   }
 
   /** Converts a duration on this clock to whole virtual microseconds. */

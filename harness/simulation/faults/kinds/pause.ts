@@ -9,6 +9,11 @@ import type { FaultDefinition } from '#harness/simulation/faults/fault-definitio
 export interface PauseFault extends Window {
   readonly kind: 'pause';
   readonly store: number;
+  /**
+   * Whether the store's clock stands still meanwhile, as that of a suspended machine does. This breaks every lease, so
+   * it is never drawn: a scenario must script it.
+   */
+  readonly stopsClock?: boolean;
 }
 
 export const pause: FaultDefinition<PauseFault> = {
@@ -16,8 +21,9 @@ export const pause: FaultDefinition<PauseFault> = {
   ...DURING_WINDOW,
   ...ON_STORE,
   draw: (draw) => ({ kind: 'pause', store: draw.store(), ...draw.window() }),
-  describe: ({ store }) => `${actorName(store)} is paused`,
-  onStart: ({ store }, environment) => environment.store(store)?.pause(),
+  describe: ({ store, stopsClock }) =>
+    `${actorName(store)} is paused${stopsClock ? ', and its clock stands still' : ''}`,
+  onStart: ({ store, stopsClock }, environment) => environment.store(store)?.pause({ stopsClock }),
   onEnd({ store }, environment) {
     // Pauses can overlap, so the store resumes only when its last pause ends.
     const isPaused = environment.activeOf<PauseFault>('pause').some((other) => other.store === store);
