@@ -70,6 +70,12 @@ const MEMBERS_INTERVAL_MS = 500;
 /** How long `inspect` waits for the scheduler, in milliseconds. */
 const INSPECT_TIMEOUT_MS = 1_000;
 
+/**
+ * Timestamps and the safe point need a `LeadershipCheck`: neither may be behind what any leader has returned before.
+ * The other methods write through Raft, or return regions with an epoch, by which stale answers are detected.
+ */
+const CHECKED_METHODS: ReadonlySet<keyof SchedulerCalls> = new Set(['tso', 'getGCSafePoint', 'updateGCSafePoint']);
+
 /** The state that a member has while it leads the group, and so is the scheduler. It lasts for one Raft term. */
 interface LeadershipTerm {
   readonly term: number;
@@ -263,9 +269,7 @@ export class SchedulerGroup {
     if (leadership === undefined) throw new Unavailable('this store is not the scheduler');
     try {
       const scheduler = await leadership.scheduler;
-      // Only timestamps and the safe point need the check: neither may be behind what any leader has returned before.
-      // The other methods write through Raft, or return regions with an epoch, by which stale answers are detected.
-      if (method === 'tso' || method === 'getGCSafePoint') await leadership.check.pass();
+      if (CHECKED_METHODS.has(method)) await leadership.check.pass();
       if (this.leadership !== leadership) throw new Unavailable('this store is the scheduler no more');
       return await (scheduler[method] as (request: never) => Promise<unknown>)(request);
     } catch (error) {

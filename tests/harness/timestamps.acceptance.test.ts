@@ -12,6 +12,7 @@ import { Optimizations } from '#cluster/assemble-policies';
 import { groupConfig } from '#cluster/profiles';
 import { Store, type StoreEnvironment } from '#cluster/store/store';
 import type { StoreConfig } from '#cluster/store/store-config';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { Scenario } from '#harness/scenario/scenario';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
@@ -22,7 +23,7 @@ import { Unavailable } from '#kit/unavailable';
 const CLUSTER_ID = 1;
 const MEMBERS = [1, 2, 3];
 /** The lease is longer than usual, so that leases would often overlap if a new scheduler did not wait. */
-const LEASE_MS = 1_500;
+const LEASE_MS = 3_000;
 const FAULTS_MS = 12_000;
 const RUN_MS = 15_000;
 
@@ -41,47 +42,59 @@ interface Run {
   readonly wentBack: string[];
 }
 
-function scenario(run: Run): Scenario {
+/** @param usesLease is asked whenever a member is elected */
+function addMembers(
+  context: ScenarioContext,
+  run: Run,
+  usesLease: (storeId: number) => boolean,
+): SimulatedNode<Timestamps>[] {
+  let incarnations = 0;
+  return MEMBERS.map((storeId) =>
+    context.store<Timestamps>(async ({ engine, runtime, messages }) => {
+      const host = {
+        receive: (arrived: Parameters<SchedulerGroup['receive']>[0]) => group.receive(arrived),
+        sending: () => undefined,
+      };
+      const transport = new SimulatedTransport(messages, runtime, ++incarnations, host).facade();
+      const group: SchedulerGroup = new SchedulerGroup(
+        {
+          storeId,
+          founders: MEMBERS,
+          wasInitialized: false,
+          scheduler: { clusterId: CLUSTER_ID },
+          leaseMs: LEASE_MS,
+          get usesLease() {
+            return usesLease(storeId);
+          },
+        },
+        { createStore, Scheduler },
+        {
+          engine,
+          runtime,
+          transport,
+          admits: () => Promise.resolve(true),
+          wallClock: () => runtime.now(),
+          failed: (error) => context.simulation.failWith(error),
+          elected: () => {
+            run.schedulers++;
+            return () => undefined;
+          },
+        },
+      );
+      await group.start();
+      return { next: () => nextTimestamp(group.calls) };
+    }),
+  );
+}
+
+function scenario(run: Run, usesLease: (storeId: number) => boolean): Scenario {
   return {
     id: 'timestamps of a replicated scheduler',
     faults: ['crash', 'pause', 'clock', 'loss', 'delay', 'clog', 'cut', 'partition', 'slow store'],
     maxEvents: 3_000_000,
     maxMilliseconds: 100_000,
     async run(context) {
-      let incarnations = 0;
-      const members = MEMBERS.map((storeId) =>
-        context.store<Timestamps>(async ({ engine, runtime, messages }) => {
-          const host = {
-            receive: (arrived: Parameters<SchedulerGroup['receive']>[0]) => group.receive(arrived),
-            sending: () => undefined,
-          };
-          const transport = new SimulatedTransport(messages, runtime, ++incarnations, host).facade();
-          const group: SchedulerGroup = new SchedulerGroup(
-            {
-              storeId,
-              founders: MEMBERS,
-              wasInitialized: false,
-              scheduler: { clusterId: CLUSTER_ID },
-              leaseMs: LEASE_MS,
-            },
-            { createStore, Scheduler },
-            {
-              engine,
-              runtime,
-              transport,
-              admits: () => Promise.resolve(true),
-              wallClock: () => runtime.now(),
-              failed: (error) => context.simulation.failWith(error),
-              elected: () => {
-                run.schedulers++;
-                return () => undefined;
-              },
-            },
-          );
-          await group.start();
-          return { next: () => nextTimestamp(group.calls) };
-        }),
-      );
+      const members = addMembers(context, run, usesLease);
       const clients = Array.from({ length: 6 }, () => context.client());
       await Promise.all(members.map((member) => member.start()));
       context.injectFaults(members, { untilMs: FAULTS_MS, longestMs: 2_500 });
@@ -123,15 +136,53 @@ async function nextTimestamp(calls: SchedulerCalls): Promise<number | undefined>
 
 const code = { instance: () => ({ load: () => assert.fail('no code of a solution is loaded') }) };
 
-test('no timestamp is below one received before its request, while schedulers crash, pause, are cut off', async () => {
+test.each([
+  ['no member', [] as number[]],
+  ['one member', [1]],
+  ['each member', MEMBERS],
+])('no timestamp goes back while schedulers crash, pause and are cut off, if %s has a lease', async (_, withLease) => {
   const run: Run = { count: 0, schedulers: 0, wentBack: [] };
   const seeds = Number(process.env['SEEDS'] ?? 12);
   for (let seed = 1; seed <= seeds; seed++) {
-    const { failure } = await runScenario(scenario(run), { seed, code, keepEvents: false });
+    const { failure } = await runScenario(
+      scenario(run, (id) => withLease.includes(id)),
+      { seed, code, keepEvents: false },
+    );
     expect({ seed, failure, wentBack: run.wentBack }).toEqual({ seed, failure: undefined, wentBack: [] });
   }
   expect(run.count).toBeGreaterThan(seeds * 300);
   expect(run.schedulers).toBeGreaterThan(seeds);
+});
+
+test('a scheduler without a lease waits for the lease of its predecessor, which is cut off', async () => {
+  const run: Run = { count: 0, schedulers: 0, wentBack: [] };
+  /** Who has answered, in the order of the answers, without repetitions. */
+  const answered: string[] = [];
+  const script = async (context: ScenarioContext): Promise<void> => {
+    const members = addMembers(context, run, () => run.schedulers === 0);
+    const client = context.client();
+    const answers = async (member: SimulatedNode<Timestamps>): Promise<boolean> => {
+      const outcome = await client.ask(member, 'next', 'next', {}, 100);
+      return outcome.kind === 'answered' && outcome.response !== undefined;
+    };
+    await Promise.all(members.map((member) => member.start()));
+    let at = 0;
+    while (!(await answers(members[at % members.length]!))) at++;
+    const old = members[at % members.length]!;
+    const others = members.filter((member) => member !== old);
+    context.startFault({ kind: 'partition', side: [old.id], from: others.map(({ id }) => id) });
+    for (const end = context.simulation.now + 4 * LEASE_MS * 1_000; context.simulation.now < end;) {
+      for (const member of members) {
+        const name = member === old ? 'predecessor' : 'successor';
+        if ((await answers(member)) && answered.at(-1) !== name) answered.push(name);
+      }
+    }
+  };
+  const { failure } = await runScenario(
+    { id: 'mixed schedulers', faults: [], maxMilliseconds: 100_000, run: script },
+    { seed: 1, code, keepEvents: false },
+  );
+  expect({ failure, answered }).toEqual({ failure: undefined, answered: ['predecessor', 'successor'] });
 });
 
 /** The store of a member, as `AssembledStore` creates it. */

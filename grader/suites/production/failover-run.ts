@@ -54,7 +54,7 @@ const DEPOSED_MS = 1_500;
 const CLOCK_OFFSET_MS_MAX = 20_000;
 /**
  * How far ahead the scheduler reserves timestamps on disk. This is longer than a failover, so that a deposed scheduler
- * still has timestamps left, and only the expiry of its lease keeps it from handing them out.
+ * still has timestamps left, and only the check of its leadership keeps it from handing them out.
  */
 const TIMESTAMP_BATCH_MS = 10_000;
 const READ_DELAYS_MS = [10, 15, 20, 25, 30, 40];

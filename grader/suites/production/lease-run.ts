@@ -52,19 +52,27 @@ export async function runLeases(context: ScenarioContext): Promise<void> {
   if (!context.hasPart('lab5b')) return;
   const parts = { preVote: context.hasPart('lab5a'), jointConsensus: context.hasPart('lab5c') };
   const raft = raftFeatures('trust-clocks', { changesRegions: true, readsWithoutLog: true, ...parts });
+  const withoutLeases = new Set<number>();
   const group = await startRegions(context, {
     stores: SPARE,
+    configOf: (id) => ({ readsWithLease: !withoutLeases.has(id) }),
     config: { ...productionConfig(raft), promiseMs: PROMISE_MS, hibernateTicks: 2 },
     storage: { tableBytes: 1_000_000 },
   });
   for (const { id, clock } of group.stores) clock.set(0, id === OLD ? -DRIFT_PPM : DRIFT_PPM);
-  const steps = new LeaseSteps(context, group);
+  const steps = new LeaseSteps(context, group, withoutLeases);
   const run = (what: string, step: () => Promise<void>): Promise<void> =>
     context.within(STEP_MS_MAX, `A write succeeds after ${what}`, steps.run(step));
   await run('the leader is cut off', () => steps.cutOff(FOLLOWERS));
   for (const id of FOLLOWERS) await run(`only store ${id} has promised`, () => steps.cutOff([id]));
   await run('the leader is paused', () => steps.pause());
-  await run('a follower has promised and restarted', () => steps.restartFollower());
+  await run('a follower has promised and restarted', () => steps.restartFollower(true));
+  await run('a follower has promised and restarted without leases', () => steps.restartFollower(false));
+  await run('the leader of a follower without leases is cut off', () => steps.cutOff([2]));
+  steps.restart(2, true);
+  steps.restart(OLD, false);
+  await run('a leader without leases is cut off', () => steps.cutOff(FOLLOWERS));
+  steps.restart(OLD, true);
   await run('the answers to a round were late', () => steps.answerLate());
   await run('a transfer of which the old leader hears late', () => steps.transfer());
   await run('the leader of a hibernating region is cut off', () => steps.hibernate());
@@ -86,6 +94,7 @@ class LeaseSteps {
   constructor(
     private readonly context: ScenarioContext,
     private readonly group: StoreGroup,
+    private readonly withoutLeases: Set<number>,
   ) {
     this.old = this.store(OLD);
     this.counter = new Counter(context, group, bytesOf('x'));
@@ -122,12 +131,19 @@ class LeaseSteps {
     this.old.resume();
   }
 
-  async restartFollower(): Promise<void> {
+  async restartFollower(hasLeases: boolean): Promise<void> {
     await this.takeLease([2]);
     this.isolate();
-    this.store(2).crash();
-    this.store(2).restart();
+    this.restart(2, hasLeases);
     await this.writeThroughOthers();
+  }
+
+  /** Restarts a store at once, as with another `--raft`. */
+  restart(id: number, hasLeases: boolean): void {
+    if (hasLeases) this.withoutLeases.delete(id);
+    else this.withoutLeases.add(id);
+    this.store(id).crash();
+    this.store(id).restart();
   }
 
   /** The round ends long after the followers have promised. */

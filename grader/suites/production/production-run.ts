@@ -26,6 +26,7 @@ import { SqlWorkload } from './sql-workload';
 const SCHEDULE = purpose('production: schedule');
 const BURSTS = purpose('production: bursts');
 const FAULTS = purpose('production: long faults');
+const SUSPENSIONS = purpose('production: suspensions');
 const PROMISES = purpose('production: promises');
 
 /** The promise of a real cluster, and one so long that an election and a write fit into a lease. */
@@ -36,6 +37,8 @@ const BUSY_MS = 2_500;
 const IDLE_MS = [0, 1_500, 3_000];
 const LONGEST_FAULT_MS = 2_000;
 const LEADER_FAULT_MS = 2_500;
+/** It is longer than an election with its timeout, and than the lease of a SQL server on the schema. */
+const SUSPENSION_MS_MAX = 4_000;
 
 /**
  * The ids of the clients that request timestamps in every run. Clients 1 to 3 send only raw requests, which need none.
@@ -66,8 +69,12 @@ export async function runProduction(context: ScenarioContext): Promise<void> {
     splitKeys: clients.keys.rawKeys,
     everyMs: 500,
   });
-  context.injectFaults([...group.nodes, ...(clients.sql?.servers ?? [])], { untilMs, longestMs: LONGEST_FAULT_MS });
-  context.scriptFaults(group.nodes, longFaults(new Draws(context, FAULTS), group, fromMs, untilMs));
+  const nodes = [...group.nodes, ...(clients.sql?.servers ?? [])];
+  context.injectFaults(nodes, { untilMs, longestMs: LONGEST_FAULT_MS });
+  context.scriptFaults(nodes, [
+    ...longFaults(new Draws(context, FAULTS), group, fromMs, untilMs),
+    ...(cluster.hasLeases ? [] : suspensions(new Draws(context, SUSPENSIONS), nodes, fromMs, untilMs)),
+  ]);
   const healed = context.simulation.sleep(untilMs - fromMs).then(() => context.heal());
   await Promise.all([
     clients.run(fromMs + BUSY_MS, untilMs - BUSY_MS, untilMs),
@@ -125,6 +132,15 @@ function leaderFault(draws: Draws, store: number, fromMs: number): Fault {
     { kind: 'pause', store, ...window },
     { kind: 'partition', side: [store, ...clients], ...window },
   ]);
+}
+
+/** Draws pauses of stores and SQL servers during which their clocks stand still. No lease survives these. */
+function suspensions(draws: Draws, nodes: readonly { id: number }[], fromMs: number, untilMs: number): Fault[] {
+  return Array.from({ length: draws.below(3) }, () => {
+    const durationMs = draws.between(500, SUSPENSION_MS_MAX);
+    const atMs = draws.between(fromMs, untilMs - durationMs);
+    return { kind: 'pause', store: draws.oneOf(nodes).id, stopsClock: true, fromMs: atMs, toMs: atMs + durationMs };
+  });
 }
 
 /** All workloads. SQL and the change feed need optional parts. */

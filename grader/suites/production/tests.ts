@@ -22,6 +22,7 @@ import { runRoundTrips } from './round-trip-run';
 import { runSilentStore } from './silent-store-run';
 import { SLEEPING_LEADER_COVERAGE, runSleepingLeader } from './sleeping-leader-run';
 import { SQL_COVERAGE } from './sql-workload';
+import { runSuspension } from './suspension-run';
 
 /** The coverage points that the harness observes from outside of the stores. */
 const CLUSTER_COVERAGE = [
@@ -168,6 +169,15 @@ export const tests: readonly GradedTest[] = [
     coveragePoints: LEASE_COVERAGE,
     coverageOfParts: { lab5b: LEASE_COVERAGE },
     run: runLeases,
+  }),
+  gradedTest('production', 'suspension', {
+    ...STORE_DEFAULTS,
+    title: 'A leader whose clock has stood still during a pause gives no stale read and no stale timestamp',
+    points: 0,
+    seeds: 2,
+    references: 'Ongaro, Consensus: Bridging Theory and Practice (2014), section 6.4',
+    docsAnchor: 'the-production-suite',
+    run: (context) => runSuspension(context),
   }),
   gradedTest('production', 'overtaken-load', {
     ...STORE_DEFAULTS,

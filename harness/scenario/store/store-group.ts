@@ -54,6 +54,8 @@ export type KvStore = SimulatedNode<KvStoreService>;
 export interface StoreGroupOptions {
   readonly stores: number;
   readonly config?: Omit<Partial<AssemblyConfig>, 'storeId' | 'regions' | 'clusterId'>;
+  /** The settings in which a store differs from `config`. It is called at each start. Default: none. */
+  readonly configOf?: (storeId: number) => StoreGroupOptions['config'];
   /**
    * The initial regions. Default: one region that covers all keys and has a peer on every store. Each of these peers
    * has the same id as its store.
@@ -193,6 +195,7 @@ export class StoreGroup {
     return {
       config: {
         ...config,
+        ...this.options.configOf?.(storeId),
         clusterId: 1,
         storeId,
         machine: this.machineOf(storeId),
