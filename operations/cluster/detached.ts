@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { appendFileSync, closeSync, existsSync, fchmodSync, openSync, readFileSync, statSync } from 'node:fs';
+import { appendFileSync, closeSync, createReadStream, existsSync, fchmodSync, openSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
@@ -44,7 +45,7 @@ export async function startDetached(directory: string, rest: readonly string[]):
   });
   closeSync(output);
   const ended = new Promise<number>((resolve) => cluster.on('close', (code) => resolve(code ?? EXIT.internalError)));
-  const status = await Promise.race([ended, untilUp(directory, cluster)]).catch((error: unknown) => {
+  const status = await Promise.race([ended, untilUp(directory, cluster, begin)]).catch((error: unknown) => {
     if (!(error instanceof GaveUp)) throw error;
     printError(error.message);
   });
@@ -87,8 +88,12 @@ function openOutput(directory: string, file: string): number {
   return output;
 }
 
-/** Completes when every key is served. @throws GaveUp */
-function untilUp(directory: string, cluster: ChildProcess): Promise<ClusterStatus> {
+/**
+ * Completes when every key is served.
+ * @param begin the size of the output file before this start
+ * @throws GaveUp
+ */
+function untilUp(directory: string, cluster: ChildProcess, begin: number): Promise<ClusterStatus> {
   const file = join(directory, OUTPUT);
   const advice =
     `The cluster continues to wait in the background, as process ${cluster.pid}. Its output is in ${file}. ` +
@@ -111,7 +116,10 @@ function untilUp(directory: string, cluster: ChildProcess): Promise<ClusterStatu
       return pending ?? { result: status };
     }
     // The supervisor watches the start of its stores itself, and prints a line at least twice per minute meanwhile.
-    return { what: `the stores to start (see ${file})`, progress: statSync(file).size };
+    // The last line can have the progress of a migration.
+    const printed = await text(createReadStream(file, { start: begin }));
+    const reason = printed.trimEnd().split('\n').at(-1)?.replace(/\.$/, '') || undefined;
+    return { what: `the stores to start (see ${file})`, reason, progress: printed.length };
   };
   const say = (line: string): void => {
     printError(line);
