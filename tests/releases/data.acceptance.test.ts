@@ -2,7 +2,7 @@
  * Goal: the data and the exports of every release open whole. Method: start a cluster on a directory which the release
  * wrote (`sampleCluster`). Read everything, then continue to write.
  */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -41,7 +41,15 @@ async function entriesOf(data: Data): Promise<string[][]> {
   return entries;
 }
 
-test.each(RELEASED_FILES.releasesWith('data'))(
+function needsMigration(release: string): boolean {
+  const file = 'data/store-1/FORMAT';
+  return (
+    !RELEASED_FILES.has(release, file) ||
+    /format [12]$/m.test(readFileSync(RELEASED_FILES.locate(release, file), 'utf8'))
+  );
+}
+
+test.each(RELEASED_FILES.releasesWith('data').filter(needsMigration))(
   'release %s keeps each entry if its migration is killed',
   async (release) => {
     const [intact, killed] = [0, 1].map(() => mkdtempSync(join(tmpdir(), 'typekv-released-'))) as [string, string];
