@@ -47,7 +47,7 @@ export async function recover(flags: RecoverFlags): Promise<ExitCode> {
     const risks = describeRisks(plan);
     for (const line of risks) printError(line);
     if (risks.length > 0 && !(await isConfirmed())) {
-      printError('Nothing was changed.');
+      printError('Nothing was recovered.');
       return EXIT.failed;
     }
     const writing = plan.write((store) => recoverTables(store, [...plan.lost, ...plan.incomplete]));
@@ -121,16 +121,15 @@ function refuse(plan: RecoveryPlan, flags: RecoverFlags): ExitCode {
 
 function describeRefusal({ diagnosis, running, sources }: RecoveryPlan, reader: Reader): string[] {
   const advice = describeDiagnosis(diagnosis, reader);
-  if (diagnosis.verdict === 'whole')
-    return [`The cluster in ${reader.directory} needs no recovery, so nothing was changed.`, ...advice];
+  if (diagnosis.verdict === 'whole') return [`The cluster in ${reader.directory} needs no recovery.`, ...advice];
   const { steps } = diagnosis.ifGone ?? diagnosis;
   if (steps.at(-1)!.kind !== 'recover') {
     const directories = sources.map(({ directory }) => directory).join(', ');
-    return [`No store in ${directories} has data that can be read, so nothing was changed.`, ...advice];
+    return [`No store in ${directories} has data that can be read, so nothing was recovered.`, ...advice];
   }
   // The operator has decided to recover, and may have stopped the silent stores for that. So do not start them again.
   return [
-    `The old cluster still runs on ${nameStores(running)}, so nothing was changed.`,
+    `The old cluster still runs on ${nameStores(running)}, so nothing was recovered.`,
     ...describeSteps(steps, reader),
     ...(diagnosis.ifGone === undefined ? [] : [SILENT_DISK]),
   ];

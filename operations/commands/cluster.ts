@@ -57,7 +57,7 @@ export function define(command: Command): Action {
     .addOption(
       new Option(
         '--raft <kind>',
-        'production or read-index: with pre-votes, ReadIndex, learners and joint changes; ' +
+        'production, read-index: with pre-votes, ReadIndex, learners and joint changes; ' +
           'trust-clocks: also with leases, which are faster, but give stale reads and timestamps if a machine is ' +
           'suspended or the speeds of the clocks differ by over 1 %; ' +
           'basic: the Raft of the paper (default: production, as far as the solution has it)',

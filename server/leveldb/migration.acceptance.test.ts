@@ -247,6 +247,19 @@ describe('a table', () => {
     for (let i = 0; i < 2; i++) await expect(open()).rejects.toThrow(`${place.table} is damaged`);
   });
 
+  test('that was compacted during the migration and cannot be verified keeps the engine from opening', async () => {
+    await writeOld();
+    const held = join(directory, 'held-tables', findLastValue().table);
+    beforeBatches(async (number, database) => {
+      if (number > 1) return;
+      rmSync(held);
+      fs.mkdirSync(held);
+      await database.put(keyAt(399), Uint8Array.of());
+      await database.compactRange(...ALL);
+    });
+    await expect(open()).rejects.toThrow('EISDIR');
+  });
+
   test('that cannot be opened stops the migration, which brings back no deleted or overwritten value', async () => {
     const entries = await writeOld();
     const newest = join(

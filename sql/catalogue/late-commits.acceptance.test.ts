@@ -187,6 +187,7 @@ test.each([
   ['CREATE TABLE v (id INT)', "SELECT COUNT(*) FROM information_schema.tables WHERE table_name = 'v'", '1'],
   ['CREATE DATABASE other', 'USE other; SELECT DATABASE()', 'other'],
   ['DROP TABLE t', 'SELECT a FROM t WHERE id = 1', 'error 1146'],
+  ['DROP TABLE t', 'LOCK TABLES t READ', 'error 1146'],
   ['DROP TABLE t', 'DELETE FROM t WHERE id = NULL', 'error 1146'],
 ])('a server that was suspended during %s answers %s with %s', async (change, statements, expected) => {
   const { time, first, second, run } = await setUp({ ...PROTOCOLS[0], prefetchesTimestamps: true });
@@ -197,12 +198,15 @@ test.each([
   expect(await answer).toBe(expected);
 });
 
-test('a server that was suspended prepares a statement for a table that was created meanwhile', async () => {
+test.each([
+  ['CREATE TABLE v (id INT)', 'v', ['id']],
+  ['ALTER TABLE t ADD b INT', 't', ['id', 'a', 'b']],
+])('a server that was suspended during %s prepares a statement with the new columns', async (change, table, names) => {
   const { clock, time, nodes, first, second, run } = await setUp(PROTOCOLS[0]!);
   time.leapMs = GIVEN_UP_MS;
-  await run(second, 'CREATE TABLE v (id INT)');
-  const columns = await clock.run(first.session.describe(nodes[0]!.parse('SELECT * FROM v')));
-  expect(columns.map(({ name }) => name)).toEqual(['id']);
+  await run(second, change);
+  const columns = await clock.run(first.session.describe(nodes[0]!.parse(`SELECT * FROM ${table}`)));
+  expect(columns.map(({ name }) => name)).toEqual(names);
 });
 
 test('a commit that was waiting when its node gave up the lease does not start', async () => {

@@ -174,7 +174,6 @@ export class CommandHandler {
 
   private async listFields(table: string, wildcard: string): Promise<void> {
     const pattern = likePattern(wildcard.toLowerCase() || '%', '\\');
-    await this.session.confirmSchema();
     const columns = await this.session.describe(parse(`SELECT * FROM ${quotedName(table)}`));
     this.responses.fields(columns.filter(({ name }) => pattern.test(name.toLowerCase())));
   }

@@ -75,6 +75,7 @@ export async function lockTables(state: SessionState, run: StatementRun, { table
   await transaction.commit();
   await tableLocks.unlock();
   if (tables.some(({ mode }) => mode === 'write')) transaction.checkWritable();
+  await shared.node.confirmSchema();
   const accesses = await shared.node.withSchema(async (schema) =>
     tables.flatMap(({ table, mode }) => {
       const found: TableAccess[] = [];

@@ -77,8 +77,9 @@ export class AsyncCommit {
     const { commitTs, locks } = checked;
     if (commitTs > 0n) return this.commitAt(commitTs);
     if (locks !== undefined) return this.commitAt(commitTimestampOf(locks.map(({ minCommitTs }) => minCommitTs)));
-    // A conflict needs no request for the safe point, because a store refuses prewrites below its own.
-    const isInDoubt = error instanceof Aborted ? this.requests.isTooOld() : await this.requests.mayBeCollected();
+    // If all prewrites were answered, a conflict proves that a key was never locked. That saves a request.
+    const isRefused = error instanceof Aborted && !this.requests.hasLostPrewrite;
+    const isInDoubt = isRefused ? this.requests.isTooOld() : await this.requests.mayBeCollected();
     if (isInDoubt) return { kind: 'unknown' };
     // `checkLocks` has rolled back a key that had no lock. The transaction can never commit now, so it is safe to roll
     // back the other keys.

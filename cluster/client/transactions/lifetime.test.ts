@@ -47,11 +47,16 @@ test('if a commit is refused after the lifetime, the outcome is unknown: an earl
   expect((await cluster.clock.run(run())).kind).toBe('unknown');
 });
 
+const ASYNC = { usesAsyncCommit: true, extendsAsyncLocks: false };
+const LOST = { kind: 'unknown' };
+const REFUSED_RETRY = { kind: 'answered', hasLostAttempt: true, response: { errors: [{ retryable: 'a conflict' }] } };
+
 test.each([
-  ['two-phase commit', {}, 'kvCommit'],
-  ['one-phase commit', { usesOnePhaseCommit: true }, 'kvPrewrite'],
-  ['async commit', { usesAsyncCommit: true, extendsAsyncLocks: false }, 'kvPrewrite'],
-])('%s: a client that is suspended during a collection does not call its commit aborted', async (_, options, last) => {
+  ['two-phase commit', {}, 'kvCommit', undefined],
+  ['one-phase commit', { usesOnePhaseCommit: true }, 'kvPrewrite', LOST],
+  ['async commit', ASYNC, 'kvPrewrite', LOST],
+  ['async commit after a refused retry', ASYNC, 'kvPrewrite', REFUSED_RETRY],
+])('%s: a client that is suspended during a collection reports no abort', async (_, options, last, result) => {
   const { cluster, client: other } = await started();
   let safePoint = 0n;
   const collector = new GarbageCollector(cluster.options({ lifetimeMs: 10 }), {
@@ -69,7 +74,7 @@ test.each([
     expect(await other.run((transaction) => get(transaction, 'a'))).toBe('new');
     await other.run(async (transaction) => put(transaction, 'a', 'newer'));
     await collector.collect();
-    return method === 'kvCommit' ? send(method, ...request) : { kind: 'unknown' };
+    return (result as typeof reply | undefined) ?? send(method, ...request);
   });
   const transaction = await cluster.clock.run(cluster.client(own).begin());
   put(transaction, 'a');

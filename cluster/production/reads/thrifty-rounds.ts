@@ -6,7 +6,7 @@
  * It is safe because it only drops or delays messages, as the network may. Raft still counts the answers.
  *
  * At each tick, the other members get the heartbeats of the round in flight, and the next round goes to all members. So
- * a member that falls silent delays reads by at most one tick, and every member keeps hearing from its leader.
+ * a member that falls silent delays reads only until the next tick, and every member keeps hearing from its leader.
  */
 import { cover } from '#cluster/coverage';
 import { override } from '#cluster/production/override';

@@ -63,19 +63,17 @@ export class CompactionGuard {
 
   /**
    * Verifies the current tables, too.
-   * @throws Error of the file system if a table cannot be read for another reason than damage
+   * @throws Damage; Error of the file system, if a table cannot be read for another reason
    */
-  async checkAll(): Promise<void> {
-    await this.check();
-    try {
+  checkAll(): Promise<void> {
+    const checking = this.checks.then(async () => {
+      await this.checkReplaced();
       for (const [number, length] of currentTables(this.database))
         await checkTableFile(this.database.location, number, length).catch(unlessMissing);
-    } catch (error) {
-      if (!(error instanceof Damage)) throw error;
-      this.found(error);
-    }
-    // This verifies the tables that were missing because a compaction has replaced them meanwhile.
-    await this.check();
+      // This verifies the tables that were missing because a compaction has replaced them meanwhile.
+      await this.checkReplaced();
+    });
+    return this.inTurn(() => checking).then(() => checking);
   }
 
   /** Makes a last check. The tables stay held, because a compaction can still end while the database closes. */

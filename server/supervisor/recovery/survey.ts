@@ -134,11 +134,11 @@ export async function askStores(sources: readonly RecordedSource[], members: Dis
   }
   // A store that is too old to be inspected still runs, so its cluster must not be recovered beside it.
   const blocked = stores.all().find(({ problem }) => problem?.kind === 'blocked');
-  if (blocked !== undefined) throw new ClusterError(`${blocked.problem!.message} Nothing was changed.`);
+  if (blocked !== undefined) throw new ClusterError(`${blocked.problem!.message} Nothing was recovered.`);
   for (const [id, address] of record.addresses)
     if (answers.has(id))
       throw new ClusterError(
-        `store ${id} still runs at ${address}, from another copy of ${directory}. Nothing was changed. Stop that ` +
+        `store ${id} still runs at ${address}, from another copy of ${directory}. Nothing was recovered. Stop that ` +
           'cluster, and recover in its directory, which has the newer data.',
       );
   return stores.all().map((store) => ({ ...store, inspection: answers.get(store.id) }));

@@ -24,6 +24,7 @@ export class TypeKVDatabase implements MeasuredDatabase {
       requests: new RegionRequests(requests),
       runtime: new ProcessRuntime(() => undefined),
       timestamp: () => cluster.scheduler!.timestamps.next(),
+      safePoint: () => cluster.scheduler!.client.gcSafePoint(),
       keyPrefix: TRANSACTION_PREFIX,
       lockWaitMs: TIMEOUT_MS,
       ...FAST_COMMITS,
