@@ -24,10 +24,16 @@ interface Replacement {
   readonly to: string;
 }
 
+const WIRE_IMPORT = 'import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";';
+
 const REPLACEMENTS: readonly Replacement[] = [
   // Fix a bug of ts-proto: its range check for repeated 64-bit fields treats the elements as bigints, even if they are
   // numbers.
   { folder: MESSAGES, from: 'BigInt.asUintN(64, v) !== v', to: 'BigInt.asUintN(64, BigInt(v)) !== BigInt(v)' },
+  // Share the default of all fields of bytes. Each new array has a buffer of its own, and allocating these took a third
+  // of a client's time for a scan. Sharing is safe, because an empty array has no bytes that anybody could change.
+  { folder: MESSAGES, from: 'new Uint8Array(0)', to: 'EMPTY_BYTES' },
+  { folder: MESSAGES, from: WIRE_IMPORT, to: `${WIRE_IMPORT}\nimport { EMPTY_BYTES } from "#kit/bytes";` },
   // Decode from a plain `Uint8Array`. The bytes in a decoded message are views of the input, and a view of a `Buffer`
   // is a `Buffer`, which our interfaces never use.
   { folder: SERVICES, from: '.decode(value)', to: '.decode(new Uint8Array(value))' },

@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { EMPTY_BYTES } from "#kit/bytes";
 import { Error } from "./errorpb";
 import { Context, LockInfo } from "./kvrpcpb";
 
@@ -46,7 +47,7 @@ export interface Response {
 }
 
 function createBaseKeyRange(): KeyRange {
-  return { start: new Uint8Array(0), end: new Uint8Array(0) };
+  return { start: EMPTY_BYTES, end: EMPTY_BYTES };
 }
 
 export const KeyRange: MessageFns<KeyRange> = {
@@ -106,14 +107,14 @@ export const KeyRange: MessageFns<KeyRange> = {
   },
   fromPartial(object: DeepPartial<KeyRange>): KeyRange {
     const message = createBaseKeyRange();
-    message.start = object.start ?? new Uint8Array(0);
-    message.end = object.end ?? new Uint8Array(0);
+    message.start = object.start ?? EMPTY_BYTES;
+    message.end = object.end ?? EMPTY_BYTES;
     return message;
   },
 };
 
 function createBaseRequest(): Request {
-  return { context: undefined, data: new Uint8Array(0), ranges: [], startTs: 0n, pagingSize: 0, isDescending: false };
+  return { context: undefined, data: EMPTY_BYTES, ranges: [], startTs: 0n, pagingSize: 0, isDescending: false };
 }
 
 export const Request: MessageFns<Request> = {
@@ -226,7 +227,7 @@ export const Request: MessageFns<Request> = {
     message.context = (object.context !== undefined && object.context !== null)
       ? Context.fromPartial(object.context)
       : undefined;
-    message.data = object.data ?? new Uint8Array(0);
+    message.data = object.data ?? EMPTY_BYTES;
     message.ranges = object.ranges?.map((e) => KeyRange.fromPartial(e)) || [];
     message.startTs = (object.startTs !== undefined && object.startTs !== null) ? BigInt(object.startTs) : 0n;
     message.pagingSize = object.pagingSize ?? 0;
@@ -236,7 +237,7 @@ export const Request: MessageFns<Request> = {
 };
 
 function createBaseResponse(): Response {
-  return { data: new Uint8Array(0), regionError: undefined, locked: undefined, range: undefined };
+  return { data: EMPTY_BYTES, regionError: undefined, locked: undefined, range: undefined };
 }
 
 export const Response: MessageFns<Response> = {
@@ -318,7 +319,7 @@ export const Response: MessageFns<Response> = {
   },
   fromPartial(object: DeepPartial<Response>): Response {
     const message = createBaseResponse();
-    message.data = object.data ?? new Uint8Array(0);
+    message.data = object.data ?? EMPTY_BYTES;
     message.regionError = (object.regionError !== undefined && object.regionError !== null)
       ? Error.fromPartial(object.regionError)
       : undefined;

@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { EMPTY_BYTES } from "#kit/bytes";
 
 export const protobufPackage = "eraftpb";
 
@@ -165,7 +166,7 @@ export interface ConfChangeV2 {
 }
 
 function createBaseEntry(): Entry {
-  return { entryType: 0, term: 0, index: 0, data: new Uint8Array(0) };
+  return { entryType: 0, term: 0, index: 0, data: EMPTY_BYTES };
 }
 
 export const Entry: MessageFns<Entry> = {
@@ -256,7 +257,7 @@ export const Entry: MessageFns<Entry> = {
     message.entryType = object.entryType ?? 0;
     message.term = object.term ?? 0;
     message.index = object.index ?? 0;
-    message.data = object.data ?? new Uint8Array(0);
+    message.data = object.data ?? EMPTY_BYTES;
     return message;
   },
 };
@@ -349,7 +350,7 @@ export const SnapshotMetadata: MessageFns<SnapshotMetadata> = {
 };
 
 function createBaseSnapshot(): Snapshot {
-  return { data: new Uint8Array(0), metadata: undefined };
+  return { data: EMPTY_BYTES, metadata: undefined };
 }
 
 export const Snapshot: MessageFns<Snapshot> = {
@@ -409,7 +410,7 @@ export const Snapshot: MessageFns<Snapshot> = {
   },
   fromPartial(object: DeepPartial<Snapshot>): Snapshot {
     const message = createBaseSnapshot();
-    message.data = object.data ?? new Uint8Array(0);
+    message.data = object.data ?? EMPTY_BYTES;
     message.metadata = (object.metadata !== undefined && object.metadata !== null)
       ? SnapshotMetadata.fromPartial(object.metadata)
       : undefined;
@@ -968,7 +969,7 @@ export const ConfStateV2: MessageFns<ConfStateV2> = {
 };
 
 function createBaseConfChange(): ConfChange {
-  return { changeType: 0, nodeId: 0, context: new Uint8Array(0) };
+  return { changeType: 0, nodeId: 0, context: EMPTY_BYTES };
 }
 
 export const ConfChange: MessageFns<ConfChange> = {
@@ -1044,7 +1045,7 @@ export const ConfChange: MessageFns<ConfChange> = {
     const message = createBaseConfChange();
     message.changeType = object.changeType ?? 0;
     message.nodeId = object.nodeId ?? 0;
-    message.context = object.context ?? new Uint8Array(0);
+    message.context = object.context ?? EMPTY_BYTES;
     return message;
   },
 };
@@ -1120,7 +1121,7 @@ export const ConfChangeSingle: MessageFns<ConfChangeSingle> = {
 };
 
 function createBaseConfChangeV2(): ConfChangeV2 {
-  return { transition: 0, changes: [], context: new Uint8Array(0) };
+  return { transition: 0, changes: [], context: EMPTY_BYTES };
 }
 
 export const ConfChangeV2: MessageFns<ConfChangeV2> = {
@@ -1193,7 +1194,7 @@ export const ConfChangeV2: MessageFns<ConfChangeV2> = {
     const message = createBaseConfChangeV2();
     message.transition = object.transition ?? 0;
     message.changes = object.changes?.map((e) => ConfChangeSingle.fromPartial(e)) || [];
-    message.context = object.context ?? new Uint8Array(0);
+    message.context = object.context ?? EMPTY_BYTES;
     return message;
   },
 };

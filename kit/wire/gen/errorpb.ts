@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { EMPTY_BYTES } from "#kit/bytes";
 import { Peer, Region } from "./metapb";
 
 export const protobufPackage = "errorpb";
@@ -259,7 +260,7 @@ export const RegionNotFound: MessageFns<RegionNotFound> = {
 };
 
 function createBaseKeyNotInRegion(): KeyNotInRegion {
-  return { key: new Uint8Array(0), regionId: 0, startKey: new Uint8Array(0), endKey: new Uint8Array(0) };
+  return { key: EMPTY_BYTES, regionId: 0, startKey: EMPTY_BYTES, endKey: EMPTY_BYTES };
 }
 
 export const KeyNotInRegion: MessageFns<KeyNotInRegion> = {
@@ -344,10 +345,10 @@ export const KeyNotInRegion: MessageFns<KeyNotInRegion> = {
   },
   fromPartial(object: DeepPartial<KeyNotInRegion>): KeyNotInRegion {
     const message = createBaseKeyNotInRegion();
-    message.key = object.key ?? new Uint8Array(0);
+    message.key = object.key ?? EMPTY_BYTES;
     message.regionId = object.regionId ?? 0;
-    message.startKey = object.startKey ?? new Uint8Array(0);
-    message.endKey = object.endKey ?? new Uint8Array(0);
+    message.startKey = object.startKey ?? EMPTY_BYTES;
+    message.endKey = object.endKey ?? EMPTY_BYTES;
     return message;
   },
 };

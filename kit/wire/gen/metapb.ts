@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { EMPTY_BYTES } from "#kit/bytes";
 
 export const protobufPackage = "metapb";
 
@@ -460,7 +461,7 @@ export const RegionEpoch: MessageFns<RegionEpoch> = {
 };
 
 function createBaseRegion(): Region {
-  return { id: 0, startKey: new Uint8Array(0), endKey: new Uint8Array(0), regionEpoch: undefined, peers: [] };
+  return { id: 0, startKey: EMPTY_BYTES, endKey: EMPTY_BYTES, regionEpoch: undefined, peers: [] };
 }
 
 export const Region: MessageFns<Region> = {
@@ -557,8 +558,8 @@ export const Region: MessageFns<Region> = {
   fromPartial(object: DeepPartial<Region>): Region {
     const message = createBaseRegion();
     message.id = object.id ?? 0;
-    message.startKey = object.startKey ?? new Uint8Array(0);
-    message.endKey = object.endKey ?? new Uint8Array(0);
+    message.startKey = object.startKey ?? EMPTY_BYTES;
+    message.endKey = object.endKey ?? EMPTY_BYTES;
     message.regionEpoch = (object.regionEpoch !== undefined && object.regionEpoch !== null)
       ? RegionEpoch.fromPartial(object.regionEpoch)
       : undefined;

@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { EMPTY_BYTES } from "#kit/bytes";
 import { ConfChangeType } from "./eraftpb";
 import { Error } from "./errorpb";
 import { Peer, Region, RegionEpoch } from "./metapb";
@@ -183,7 +184,7 @@ export interface RaftCmdResponse {
 }
 
 function createBaseGetRequest(): GetRequest {
-  return { cf: "", key: new Uint8Array(0) };
+  return { cf: "", key: EMPTY_BYTES };
 }
 
 export const GetRequest: MessageFns<GetRequest> = {
@@ -244,13 +245,13 @@ export const GetRequest: MessageFns<GetRequest> = {
   fromPartial(object: DeepPartial<GetRequest>): GetRequest {
     const message = createBaseGetRequest();
     message.cf = object.cf ?? "";
-    message.key = object.key ?? new Uint8Array(0);
+    message.key = object.key ?? EMPTY_BYTES;
     return message;
   },
 };
 
 function createBaseGetResponse(): GetResponse {
-  return { value: new Uint8Array(0) };
+  return { value: EMPTY_BYTES };
 }
 
 export const GetResponse: MessageFns<GetResponse> = {
@@ -299,13 +300,13 @@ export const GetResponse: MessageFns<GetResponse> = {
   },
   fromPartial(object: DeepPartial<GetResponse>): GetResponse {
     const message = createBaseGetResponse();
-    message.value = object.value ?? new Uint8Array(0);
+    message.value = object.value ?? EMPTY_BYTES;
     return message;
   },
 };
 
 function createBasePutRequest(): PutRequest {
-  return { cf: "", key: new Uint8Array(0), value: new Uint8Array(0) };
+  return { cf: "", key: EMPTY_BYTES, value: EMPTY_BYTES };
 }
 
 export const PutRequest: MessageFns<PutRequest> = {
@@ -377,8 +378,8 @@ export const PutRequest: MessageFns<PutRequest> = {
   fromPartial(object: DeepPartial<PutRequest>): PutRequest {
     const message = createBasePutRequest();
     message.cf = object.cf ?? "";
-    message.key = object.key ?? new Uint8Array(0);
-    message.value = object.value ?? new Uint8Array(0);
+    message.key = object.key ?? EMPTY_BYTES;
+    message.value = object.value ?? EMPTY_BYTES;
     return message;
   },
 };
@@ -427,7 +428,7 @@ export const PutResponse: MessageFns<PutResponse> = {
 };
 
 function createBaseDeleteRequest(): DeleteRequest {
-  return { cf: "", key: new Uint8Array(0) };
+  return { cf: "", key: EMPTY_BYTES };
 }
 
 export const DeleteRequest: MessageFns<DeleteRequest> = {
@@ -488,7 +489,7 @@ export const DeleteRequest: MessageFns<DeleteRequest> = {
   fromPartial(object: DeepPartial<DeleteRequest>): DeleteRequest {
     const message = createBaseDeleteRequest();
     message.cf = object.cf ?? "";
-    message.key = object.key ?? new Uint8Array(0);
+    message.key = object.key ?? EMPTY_BYTES;
     return message;
   },
 };
@@ -1087,7 +1088,7 @@ export const ChangePeerV2Response: MessageFns<ChangePeerV2Response> = {
 };
 
 function createBaseSplitRequest(): SplitRequest {
-  return { splitKey: new Uint8Array(0), newRegionId: 0, newPeerIds: [] };
+  return { splitKey: EMPTY_BYTES, newRegionId: 0, newPeerIds: [] };
 }
 
 export const SplitRequest: MessageFns<SplitRequest> = {
@@ -1178,7 +1179,7 @@ export const SplitRequest: MessageFns<SplitRequest> = {
   },
   fromPartial(object: DeepPartial<SplitRequest>): SplitRequest {
     const message = createBaseSplitRequest();
-    message.splitKey = object.splitKey ?? new Uint8Array(0);
+    message.splitKey = object.splitKey ?? EMPTY_BYTES;
     message.newRegionId = object.newRegionId ?? 0;
     message.newPeerIds = object.newPeerIds?.map((e) => e) || [];
     return message;
@@ -1818,7 +1819,7 @@ export const RaftRequestHeader: MessageFns<RaftRequestHeader> = {
 };
 
 function createBaseRaftResponseHeader(): RaftResponseHeader {
-  return { error: undefined, uuid: new Uint8Array(0), currentTerm: 0 };
+  return { error: undefined, uuid: EMPTY_BYTES, currentTerm: 0 };
 }
 
 export const RaftResponseHeader: MessageFns<RaftResponseHeader> = {
@@ -1893,7 +1894,7 @@ export const RaftResponseHeader: MessageFns<RaftResponseHeader> = {
   fromPartial(object: DeepPartial<RaftResponseHeader>): RaftResponseHeader {
     const message = createBaseRaftResponseHeader();
     message.error = (object.error !== undefined && object.error !== null) ? Error.fromPartial(object.error) : undefined;
-    message.uuid = object.uuid ?? new Uint8Array(0);
+    message.uuid = object.uuid ?? EMPTY_BYTES;
     message.currentTerm = object.currentTerm ?? 0;
     return message;
   },

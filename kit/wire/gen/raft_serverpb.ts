@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { EMPTY_BYTES } from "#kit/bytes";
 import { HardState, Message } from "./eraftpb";
 import { Peer, Region, RegionEpoch, StoreList } from "./metapb";
 
@@ -148,8 +149,8 @@ function createBaseRaftMessage(): RaftMessage {
     message: undefined,
     regionEpoch: undefined,
     isTombstone: false,
-    startKey: new Uint8Array(0),
-    endKey: new Uint8Array(0),
+    startKey: EMPTY_BYTES,
+    endKey: EMPTY_BYTES,
     hibernates: undefined,
     committed: undefined,
     preVote: undefined,
@@ -365,8 +366,8 @@ export const RaftMessage: MessageFns<RaftMessage> = {
       ? RegionEpoch.fromPartial(object.regionEpoch)
       : undefined;
     message.isTombstone = object.isTombstone ?? false;
-    message.startKey = object.startKey ?? new Uint8Array(0);
-    message.endKey = object.endKey ?? new Uint8Array(0);
+    message.startKey = object.startKey ?? EMPTY_BYTES;
+    message.endKey = object.endKey ?? EMPTY_BYTES;
     message.hibernates = object.hibernates ?? undefined;
     message.committed = (object.committed !== undefined && object.committed !== null)
       ? CommittedEntry.fromPartial(object.committed)
@@ -898,7 +899,7 @@ export const StoreIdent: MessageFns<StoreIdent> = {
 };
 
 function createBaseKeyValue(): KeyValue {
-  return { key: new Uint8Array(0), value: new Uint8Array(0) };
+  return { key: EMPTY_BYTES, value: EMPTY_BYTES };
 }
 
 export const KeyValue: MessageFns<KeyValue> = {
@@ -958,8 +959,8 @@ export const KeyValue: MessageFns<KeyValue> = {
   },
   fromPartial(object: DeepPartial<KeyValue>): KeyValue {
     const message = createBaseKeyValue();
-    message.key = object.key ?? new Uint8Array(0);
-    message.value = object.value ?? new Uint8Array(0);
+    message.key = object.key ?? EMPTY_BYTES;
+    message.value = object.value ?? EMPTY_BYTES;
     return message;
   },
 };
@@ -1200,7 +1201,7 @@ export const SnapshotMeta: MessageFns<SnapshotMeta> = {
 };
 
 function createBaseSnapshotChunk(): SnapshotChunk {
-  return { message: undefined, data: new Uint8Array(0) };
+  return { message: undefined, data: EMPTY_BYTES };
 }
 
 export const SnapshotChunk: MessageFns<SnapshotChunk> = {
@@ -1263,7 +1264,7 @@ export const SnapshotChunk: MessageFns<SnapshotChunk> = {
     message.message = (object.message !== undefined && object.message !== null)
       ? RaftMessage.fromPartial(object.message)
       : undefined;
-    message.data = object.data ?? new Uint8Array(0);
+    message.data = object.data ?? EMPTY_BYTES;
     return message;
   },
 };

@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { EMPTY_BYTES } from "#kit/bytes";
 import { ConfChangeType } from "./eraftpb";
 import { Cluster, Peer, Region, RegionEpoch, Store, StoreList } from "./metapb";
 
@@ -1625,7 +1626,7 @@ export const GetAllStoresResponse: MessageFns<GetAllStoresResponse> = {
 };
 
 function createBaseGetRegionRequest(): GetRegionRequest {
-  return { header: undefined, regionKey: new Uint8Array(0) };
+  return { header: undefined, regionKey: EMPTY_BYTES };
 }
 
 export const GetRegionRequest: MessageFns<GetRegionRequest> = {
@@ -1688,7 +1689,7 @@ export const GetRegionRequest: MessageFns<GetRegionRequest> = {
     message.header = (object.header !== undefined && object.header !== null)
       ? RequestHeader.fromPartial(object.header)
       : undefined;
-    message.regionKey = object.regionKey ?? new Uint8Array(0);
+    message.regionKey = object.regionKey ?? EMPTY_BYTES;
     return message;
   },
 };
@@ -1863,7 +1864,7 @@ export const GetRegionByIDRequest: MessageFns<GetRegionByIDRequest> = {
 };
 
 function createBaseScanRegionsRequest(): ScanRegionsRequest {
-  return { header: undefined, startKey: new Uint8Array(0), limit: 0, endKey: new Uint8Array(0) };
+  return { header: undefined, startKey: EMPTY_BYTES, limit: 0, endKey: EMPTY_BYTES };
 }
 
 export const ScanRegionsRequest: MessageFns<ScanRegionsRequest> = {
@@ -1948,9 +1949,9 @@ export const ScanRegionsRequest: MessageFns<ScanRegionsRequest> = {
     message.header = (object.header !== undefined && object.header !== null)
       ? RequestHeader.fromPartial(object.header)
       : undefined;
-    message.startKey = object.startKey ?? new Uint8Array(0);
+    message.startKey = object.startKey ?? EMPTY_BYTES;
     message.limit = object.limit ?? 0;
-    message.endKey = object.endKey ?? new Uint8Array(0);
+    message.endKey = object.endKey ?? EMPTY_BYTES;
     return message;
   },
 };
@@ -4482,7 +4483,7 @@ export const GetOperatorRequest: MessageFns<GetOperatorRequest> = {
 };
 
 function createBaseGetOperatorResponse(): GetOperatorResponse {
-  return { header: undefined, regionId: 0, desc: new Uint8Array(0), status: 0, kind: new Uint8Array(0) };
+  return { header: undefined, regionId: 0, desc: EMPTY_BYTES, status: 0, kind: EMPTY_BYTES };
 }
 
 export const GetOperatorResponse: MessageFns<GetOperatorResponse> = {
@@ -4582,9 +4583,9 @@ export const GetOperatorResponse: MessageFns<GetOperatorResponse> = {
       ? ResponseHeader.fromPartial(object.header)
       : undefined;
     message.regionId = object.regionId ?? 0;
-    message.desc = object.desc ?? new Uint8Array(0);
+    message.desc = object.desc ?? EMPTY_BYTES;
     message.status = object.status ?? 0;
-    message.kind = object.kind ?? new Uint8Array(0);
+    message.kind = object.kind ?? EMPTY_BYTES;
     return message;
   },
 };
