@@ -1,4 +1,4 @@
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { type ChannelOptions, connectivityState } from '@grpc/grpc-js';
 
 import { HealthService } from '#cluster/services/gen/health';
@@ -7,6 +7,7 @@ import { expectIdentity, type StoreOfCluster } from '#server/grpc/check-identity
 import { STORE_MESSAGE_LIMITS } from '#server/grpc/limits';
 import { channelSecurity, type Security } from '#server/grpc/security';
 import { dial } from './dial';
+import { RelayPort } from './relay-port';
 import { PING_AFTER_MS, SILENCE_MS, SilenceWatch } from './silence-watch';
 
 /**
@@ -72,7 +73,7 @@ export class RelayedConnection {
   private endAttempt!: (problem: string | undefined) => void;
   private readonly remote: Socket;
   private readonly watch: SilenceWatch;
-  private readonly listener = createServer({ noDelay: true }, (local) => this.relay(local));
+  private readonly port = new RelayPort((local) => this.relay(local));
   private local: Socket | undefined;
 
   /** @throws TypeKVError `InvalidArgument` if the address is not `host:port` */
@@ -83,13 +84,16 @@ export class RelayedConnection {
     this.attempt = new Promise((resolve) => {
       this.endAttempt = (problem) => {
         clearTimeout(timer);
-        this.listener.close();
+        this.port.close();
         resolve(problem);
       };
     });
-    this.listener.on('error', ({ message }) => this.fail(message));
-    remote.once('connect', () => this.listener.listen({ host: '127.0.0.1', port: 0, exclusive: true }));
-    this.listener.once('listening', () => (remote.destroyed ? this.listener.close() : this.handshake()));
+    remote.once('connect', () => {
+      this.port
+        .open()
+        .then((relay) => (remote.destroyed ? this.port.close() : this.handshake(relay)))
+        .catch(({ message }: Error) => this.fail(message));
+    });
     // The error of a name with several addresses has a code, but no message.
     remote.on('error', ({ message, code }: NodeJS.ErrnoException) => this.fail(message || String(code)));
     remote.once('close', () => this.fail(this.wasSilent ? NO_ANSWER : 'the connection was closed in its handshake'));
@@ -123,11 +127,10 @@ export class RelayedConnection {
     this.local?.destroySoon();
   }
 
-  private handshake(): void {
+  private handshake(relay: string): void {
     const { address, security, wanted, limits = STORE_MESSAGE_LIMITS } = this.target;
     const [credentials, options] = channelSecurity(address, security);
-    const { port } = this.listener.address() as AddressInfo;
-    this.grpc = new TinyKvClient(`ipv4:127.0.0.1:${port}`, credentials, {
+    this.grpc = new TinyKvClient(relay, this.port.watch(credentials), {
       ...CHANNEL_OPTIONS,
       ...limits,
       ...options,
@@ -161,8 +164,6 @@ export class RelayedConnection {
   }
 
   private relay(local: Socket): void {
-    local.on('error', () => undefined).unref();
-    if (this.local !== undefined) return void local.destroy();
     this.local = local;
     this.remote.pipe(local).pipe(this.remote);
     this.remote.on('data', () => this.watch.heard());

@@ -1,0 +1,89 @@
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { ChannelCredentials, type experimental } from '@grpc/grpc-js';
+
+const HOST = '127.0.0.1';
+
+/**
+ * A port on loopback that waits for one connection of this process's grpc-js. Every program of the machine can connect
+ * to the port, so it closes all other connections, without reading or writing a byte.
+ */
+export class RelayPort {
+  private readonly listener = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => this.accept(socket));
+  /** The connections that were accepted before grpc-js has shown which one is its own. */
+  private readonly undecided = new Set<Socket>();
+  /** The `host:port` from which grpc-js has connected. */
+  private expected: string | undefined;
+
+  /** @param connected gets our end of the connection of grpc-js */
+  constructor(private readonly connected: (socket: Socket) => void) {}
+
+  /** @returns the target for grpc-js */
+  open(): Promise<string> {
+    return new Promise((resolve, reject) =>
+      this.listener.on('error', reject).listen({ host: HOST, port: 0, exclusive: true }, () => {
+        resolve(`ipv4:${HOST}:${(this.listener.address() as AddressInfo).port}`);
+      }),
+    );
+  }
+
+  /** Wraps the credentials for grpc-js, because they are the only code of a caller to which it shows its socket. */
+  watch(credentials: ChannelCredentials): ChannelCredentials {
+    return new WatchingCredentials(credentials, ({ localAddress, localPort }) => {
+      this.expected = `${localAddress}:${localPort}`;
+      for (const socket of this.undecided) this.decide(socket);
+    });
+  }
+
+  /** Closes the port. The connection of grpc-js stays open. */
+  close(): void {
+    this.listener.close();
+    for (const socket of this.undecided) socket.destroy();
+    this.undecided.clear();
+  }
+
+  private accept(socket: Socket): void {
+    socket.on('error', () => undefined).unref();
+    if (this.expected === undefined) this.undecided.add(socket);
+    else this.decide(socket);
+  }
+
+  private decide(socket: Socket): void {
+    this.undecided.delete(socket);
+    if (`${socket.remoteAddress}:${socket.remotePort}` !== this.expected) return void socket.destroy();
+    this.close();
+    this.connected(socket);
+  }
+}
+
+/** Reports each TCP connection that grpc-js has made, before its handshake. */
+class WatchingCredentials extends ChannelCredentials {
+  constructor(
+    private readonly inner: ChannelCredentials,
+    private readonly report: (socket: Socket) => void,
+  ) {
+    super();
+  }
+
+  _isSecure(): boolean {
+    return this.inner._isSecure();
+  }
+
+  _equals(other: ChannelCredentials): boolean {
+    return this === other;
+  }
+
+  _createSecureConnector(
+    ...parameters: Parameters<ChannelCredentials['_createSecureConnector']>
+  ): experimental.SecureConnector {
+    const connector = this.inner._createSecureConnector(...parameters);
+    return {
+      connect: (socket) => {
+        this.report(socket);
+        return connector.connect(socket);
+      },
+      waitForReady: () => connector.waitForReady(),
+      getCallCredentials: () => connector.getCallCredentials(),
+      destroy: () => connector.destroy(),
+    };
+  }
+}
