@@ -1,5 +1,6 @@
 /** A bug that throws nothing looks like trouble with the machine. These sentences point to the code instead. */
 import { NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
+import { hasReferenceOf } from '#grader/edition';
 import { shellCommand } from '#grader/shell-command';
 import { Unavailable } from '#kit/unavailable';
 import { readClusterFile } from '#server/directory/cluster-file';
@@ -7,7 +8,11 @@ import { readControlFile } from '#server/directory/control-file';
 import type { ClusterPlace } from '#server/connect/find-cluster';
 import { ClusterError } from '#server/system/cluster-error';
 
+import { clusterCommand } from './describe-diagnosis';
+
 export const SEE_STATUS = 'To see which stores run, use: npx typekv cluster status';
+
+const CLUSTER_LABS = ['lab1', 'lab2', 'lab3', 'lab4'];
 
 const PRODUCTION_HINT = 'If labs 1 to 4 pass, run: npx typekv grade production';
 
@@ -25,6 +30,15 @@ export function gradeHint(solution: string): string {
 
 function solutionOption(solution: string): string {
   return solution === 'labs' ? '' : ` --solution ${shellCommand([solution])}`;
+}
+
+/** Names the command that starts the cluster of a directory, with the code that it has run last. */
+export function startHint(directory: string): string {
+  const record = readClusterFile(directory);
+  const isReference = record === undefined ? hasReferenceOf(CLUSTER_LABS) : record.solution === undefined;
+  const solution = isReference ? 'reference' : (record?.solution ?? 'labs');
+  const command = clusterCommand(directory, ['--detach']) + solutionOption(solution);
+  return `To start ${record === undefined ? 'one' : 'it'}, run: ${command}`;
 }
 
 export function damageHint(directory: string): string {

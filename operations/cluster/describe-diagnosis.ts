@@ -160,7 +160,7 @@ function beside(directory: string, suffix: string): string {
   return `${directory.replace(/[\\/]+$/, '')}-${suffix}`;
 }
 
-function clusterCommand(directory: string, words: readonly string[]): string {
+export function clusterCommand(directory: string, words: readonly string[]): string {
   const place = directory === DEFAULT_DIRECTORY ? [] : ['--directory', directory];
   // No shell needs quotes around the colon of an address.
   const quoted = [...words, ...place].map((word) => (/^[\w.-]+:\d+$/.test(word) ? word : shellCommand([word])));

@@ -25,7 +25,7 @@ import { problemKind } from '#server/supervisor/start-failures';
 
 interface ServeFlags {
   readonly engine: 'mem' | EngineKind;
-  readonly dir?: string;
+  readonly dir: string;
   readonly listen: string;
   readonly solution: string;
 }
@@ -33,11 +33,11 @@ interface ServeFlags {
 export function define(command: Command): Action {
   command
     .addOption(
-      new Option('--engine <mem|level|lab7a>', 'in memory, on disk in LevelDB, or on disk in the engine of lab7a')
-        .choices(['mem', ...ENGINE_KINDS])
-        .default('mem'),
+      new Option('--engine <level|lab7a|mem>', 'on disk in LevelDB, on disk in the engine of lab7a, or only in memory')
+        .choices([...ENGINE_KINDS, 'mem'])
+        .default('level'),
     )
-    .option('--dir <dir>', 'where the data are stored; required with --engine level or lab7a')
+    .option('--dir <dir>', 'where the data are stored; it is created if it does not exist', '.serve')
     .option('--listen <host:port>', 'address to listen on; port 0 selects any free port', '127.0.0.1:20160')
     .addOption(solutionOption('labs'));
   return serve;
@@ -45,7 +45,7 @@ export function define(command: Command): Action {
 
 export const optionRules: OptionRules<ServeFlags> = {
   ...always('engine', 'listen', 'solution'),
-  dir: ({ engine }) => engine === 'mem' && 'on data in memory. To store them on disk, add --engine level',
+  dir: ({ engine }) => engine === 'mem' && 'with --engine mem, which keeps the data in memory',
 };
 
 /** Serves lab1 over gRPC until the process is told to stop, or its data are damaged. */
@@ -98,6 +98,5 @@ function makeNode(flags: ServeFlags, engine: Engine): RawNode {
 
 function makeEngine({ engine, dir, solution }: ServeFlags, damaged: (error: Error) => void): Engine {
   if (engine === 'mem') return new MemEngine();
-  if (dir === undefined) throw new UsageError(`--engine ${engine} needs --dir DIR, the folder for the data.`);
   return loadEngine(findEngine({ engine, solution }), printUnwrapped).make({ directory: dir, damaged });
 }

@@ -10,12 +10,12 @@ import { SqlError } from '#kit/sql/errors';
 import { Unavailable } from '#kit/unavailable';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { type OptionRules, always } from '#cli/option-rules';
+import { type OptionRule, type OptionRules, always } from '#cli/option-rules';
 import { PLACE_RULES, addPlaceOptions } from '#operations/cluster-place';
 import { clientHint, SEE_STATUS } from '#operations/cluster/code-hints';
 import { port, workingSolutionOption } from '#cli/options';
 import { print, printError, printErrorUnwrapped } from '#cli/print';
-import { type SqlFlags, openData } from '#operations/sql/open-data';
+import { type SqlFlags, openCluster, openMemory } from '#operations/sql/open-data';
 import { protectionOf } from '#operations/sql/protection';
 import { loadSqlCode } from '#operations/sql/sql-code';
 import { waitFor } from '#cli/progress/waits';
@@ -43,27 +43,29 @@ export function define(command: Command): Action {
         'a file with the token of the cluster, which is the password of all users, even on loopback',
       ).env('TYPEKV_TOKEN_FILE'),
     )
-    .addOption(workingSolutionOption('lab6b', 'whose lab6 to run, and whose lab4 if the data are in memory'));
-  const isGiven = (option: string): boolean => command.getOptionValueSource(option) === 'cli';
-  return (flags: SqlFlags) => serve(flags, isGiven('directory') || isGiven('address'));
+    .option('--memory', 'use no cluster: keep the data in memory, and lose them when the server stops')
+    .addOption(workingSolutionOption('lab6b', 'whose lab6 to run, and whose lab4 with --memory'));
+  return serve;
 }
 
 export const optionRules: OptionRules<SqlFlags> = {
-  ...PLACE_RULES,
+  directory: withCluster(PLACE_RULES.directory),
+  address: withCluster(PLACE_RULES.address),
   // The token is the password, even if the cluster has no TLS.
-  ...always('ca', 'tokenFile', 'port', 'listen', 'solution'),
+  ...always('ca', 'tokenFile', 'port', 'listen', 'memory', 'solution'),
   cert: ({ key }) => key === undefined && 'without --key',
   key: ({ cert }) => cert === undefined && 'without --cert',
 };
 
+function withCluster(rule: OptionRule<SqlFlags>): OptionRule<SqlFlags> {
+  return (flags, words) => (flags.memory === true ? 'with --memory, which uses no cluster' : rule(flags, words));
+}
+
 /** How long a stop waits for the cluster, in milliseconds. */
 const STOP_MS = 10_000;
 
-/**
- * Serves MySQL clients until the process is told to stop.
- * @param isNamed whether the user has named a cluster; if so, that cluster must be running
- */
-async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
+/** Serves MySQL clients until the process is told to stop. */
+async function serve(flags: SqlFlags): Promise<ExitCode> {
   tuneForServing();
   const code = loadSqlCode(flags.solution, printErrorUnwrapped);
   const listen = { host: flags.listen, port: flags.port };
@@ -72,7 +74,7 @@ async function serve(flags: SqlFlags, isNamed: boolean): Promise<ExitCode> {
     throw new UsageError(error.message);
   });
   const runtime = new ProcessRuntime((error) => printError(`sql: ${String(error)}`));
-  const data = await openData(flags, runtime, isNamed, code);
+  const data = await (flags.memory === true ? openMemory(flags.solution, runtime, code) : openCluster(flags));
   const { password, identity } = protectionOf(flags, data.security);
   const server = new code.SqlServer({
     ...data,

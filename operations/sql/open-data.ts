@@ -6,14 +6,12 @@ import { ClusterError } from '#server/system/cluster-error';
 import { reachCluster } from '#server/connect/find-cluster';
 import { securityOf } from '#server/directory/network-record';
 import type { ProcessRuntime } from '#server/system/process-runtime';
-import type { Coprocessor } from '#cluster/transactions/coprocessor';
 import { SQL_CLIENT_OPTIONS } from '#cluster/profiles';
 import { PROJECT_ROOT } from '#grader/root';
-import { unreachableHint } from '#operations/cluster/code-hints';
+import { startHint, unreachableHint } from '#operations/cluster/code-hints';
 import { printError } from '#cli/print';
 import { findParts } from '#operations/solution-code';
 import { UsageError } from '#grader/usage-error';
-import type { PartFolders } from '#grader/worker/task';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
@@ -25,6 +23,7 @@ import type { SqlCode } from './sql-code';
 export interface SqlFlags extends ProtectionFlags {
   readonly directory: string;
   readonly address?: string;
+  readonly memory?: boolean;
   readonly port: number;
   readonly solution: string;
 }
@@ -47,17 +46,8 @@ export interface SqlData {
 /** The timeout for connecting to any store, in milliseconds. */
 const CONNECT_MS = 2_000;
 
-/**
- * Connects to the running cluster. If none is running, the data is kept in memory.
- * @param isNamed whether the user has named the cluster; if so, there is no fallback to memory
- * @param code the code to use for data in memory
- */
-export async function openData(
-  flags: SqlFlags,
-  runtime: ProcessRuntime,
-  isNamed: boolean,
-  code: Pick<SqlCode, 'sqlCoprocessor'>,
-): Promise<SqlData> {
+/** Connects to the running cluster. @throws UsageError if none runs */
+export async function openCluster(flags: SqlFlags): Promise<SqlData> {
   const place = flags.address ?? flags.directory;
   const cluster = await find(flags);
   const client = cluster && new ClusterClient(cluster);
@@ -76,15 +66,10 @@ export async function openData(
   }
   client?.close();
   for (const line of unreachableHint(flags)) printError(line);
-  if (isNamed) throw new UsageError(`No cluster runs in ${place}. Start it with npx typekv cluster.`);
-  const description = `no cluster runs in ${place}, so the data are in memory, and lost when the server stops`;
-  const { folders, fromReference } = findParts(flags.solution, TRANSACTION_PARTS, 'SQL in memory');
-  return {
-    client: await openMemory(folders, runtime, code.sqlCoprocessor(EMPTY_BYTES)),
-    description,
-    fromReference,
-    close: () => undefined,
-  };
+  throw new UsageError(
+    `No cluster runs in ${place}. ${startHint(flags.directory)}\n` +
+      'To try SQL without a cluster, and lose the data when the server stops, use --memory.',
+  );
 }
 
 async function find(flags: SqlFlags): Promise<ReachableCluster | undefined> {
@@ -108,17 +93,19 @@ function transactionsOf(client: ClusterClient): TransactionClient {
 const TRANSACTION_PARTS = ['lab4a', 'lab4b', 'lab4c'];
 
 /** Data in the memory of this process, with the transactions of a solution's lab4. */
-async function openMemory(
-  folders: PartFolders,
+export async function openMemory(
+  solution: string,
   runtime: ProcessRuntime,
-  coprocessor: Coprocessor,
-): Promise<TransactionClient> {
+  code: Pick<SqlCode, 'sqlCoprocessor'>,
+): Promise<SqlData> {
+  const { folders, fromReference } = findParts(solution, TRANSACTION_PARTS, 'SQL in memory');
   const parts = new Map(Object.entries(folders));
   const loader = new ModuleLoader({ root: PROJECT_ROOT, parts, requireShared: require });
   const { load } = loader.instance({ forbidden: () => undefined, output: (line) => runtime.log(line) });
   const service = load('#cluster/transactions/transaction-service');
-  const options = await memoryOptions(service.transactionCalls, runtime, Date.now, coprocessor);
+  const options = await memoryOptions(service.transactionCalls, runtime, Date.now, code.sqlCoprocessor(EMPTY_BYTES));
   const client = new TransactionClient(options);
   void collectMemory(options);
-  return client;
+  const description = 'the data are in memory, and lost when the server stops';
+  return { client, description, fromReference, close: () => undefined };
 }

@@ -60,6 +60,6 @@ test('if correct code does not start on the data of wrong code, the start advise
 
 test('serve does not call an error of the solution an internal one', async () => {
   inject('lab1/standalone-storage.ts', /start\(\): Promise<void> \{/, "$& throw new RangeError('a bug');");
-  const { status, stderr } = await runTypekv('serve', '--solution', solution, '--listen', '127.0.0.1:0');
+  const { status, stderr } = await runTypekv('serve', '--engine=mem', '--solution', solution, '--listen=127.0.0.1:0');
   expect([status, stderr]).toEqual([1, expect.stringMatching(/RangeError: a bug[^]*npx typekv grade/)]);
 });

@@ -44,7 +44,7 @@ function changeValue(folder: string): Promise<void> {
 test('serve prints its migration, and ends when it reads a changed value', async () => {
   const folder = join(directory, 'store-1');
   const address = `127.0.0.1:${await freePorts(1)}`;
-  const serve = ['serve', '--solution', 'reference', '--engine', 'level', '--dir', folder, '--listen', address];
+  const serve = ['serve', '--solution', 'reference', '--dir', folder, '--listen', address];
   await typekv.start(serve, `Migrated ${folder} to data format 3.\nTypeKV serves`);
   await typekv.stop();
   await changeValue(folder);

@@ -123,7 +123,7 @@ test('a cluster runs on stubs if the reference gives labs 1 to 4, and SQL in mem
     await runTypekv('cluster', 'stop', ...own);
   }
   const other = await freePorts(1);
-  const server = startTypekv('sql', '--port', String(other), '--solution', 'labs');
+  const server = startTypekv('sql', '--memory', '--port', String(other), '--solution', 'labs');
   expect(await untilPrinted(server, 'Press Ctrl-C')).toContain(
     'Your solution has no lab4a, lab4b, lab4c, lab6a, lab6b yet',
   );
