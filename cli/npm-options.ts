@@ -14,7 +14,12 @@ import { UsageError } from '#grader/usage-error';
 import { printError } from './print';
 
 /** Our options that npm knows, or takes as an abbreviation, with npm's names. These can also come from an .npmrc. */
-const SETTINGS_OF_NPM: Readonly<Record<string, string>> = { json: 'json', force: 'force', engine: 'engine-strict' };
+const SETTINGS_OF_NPM: Readonly<Record<string, string>> = {
+  json: 'json',
+  force: 'force',
+  engine: 'engine-strict',
+  yes: 'yes',
+};
 
 /** A longer list of possible commands would not help. */
 const COMMANDS_MAX = 6;

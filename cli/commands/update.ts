@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, realpathSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { createInterface } from 'node:readline/promises';
 
 import type { Command } from 'commander';
 import { structuredPatch } from 'diff';
@@ -13,6 +12,7 @@ import { installPackages, packageManagerOf, runInstall } from '#cli/package-mana
 import { printOwnLabs } from '#cli/parts/print-own-labs';
 import { print, printError, printUnwrapped } from '#cli/print';
 import { hideProgress, showInTerminal } from '#cli/progress/progress';
+import { canAsk, confirm } from '#cli/question';
 import { contentsOf, contentsOfProject, describeLosses, saveContents } from '#cli/project/edition-contents';
 import { chooseGuidance, saveGuidance } from '#cli/project/guidance';
 import { type FileVersions, mergeFile } from '#cli/project/merge/merge-file';
@@ -223,15 +223,12 @@ async function offer(path: string, conflicts: readonly Conflict[], given: string
   const beside = `${path}.new`;
   const places = placesIn(conflicts);
   const about = `${path}: you and the newer TypeKV changed ${places}. Yours stays.`;
-  if (process.stdin.isTTY && process.stdout.isTTY) {
+  if (canAsk()) {
     print(`\n${about} This changed in the given file:`);
     printUnwrapped(conflicts.map(differenceOf).join('\n'));
-    hideProgress();
-    const terminal = createInterface({ input: process.stdin, output: process.stdout });
-    const answer = await terminal.question(`Write the new file beside yours, as ${beside}? [Y/n] `);
-    terminal.close();
-    if (/^n/i.test(answer.trim())) return { path, places, beside: undefined };
   }
+  if (!(await confirm(`Write the new file beside yours, as ${beside}?`, { canLoseData: false })))
+    return { path, places, beside: undefined };
   overwriteFile(beside, given);
   print(`${about} The new file is ${beside}: compare, then delete it.`);
   return { path, places, beside };

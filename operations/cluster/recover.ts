@@ -1,11 +1,9 @@
 /** `npx typekv cluster recover`: builds a new cluster from the remaining disks of one that has lost its majority. */
-import { createInterface } from 'node:readline/promises';
-
 import { codeOptions, type EngineFlags, engineOfCluster, loadEngine } from '#operations/engine/engine-code';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError, printUnwrapped } from '#cli/print';
-import { hideProgress } from '#cli/progress/progress';
 import { waitFor } from '#cli/progress/waits';
+import { canAsk, confirm } from '#cli/question';
 import { EMPTY_BYTES } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
 import { quantity } from '#kit/quantity';
@@ -31,7 +29,13 @@ import {
 export interface RecoverFlags extends ActionFlags, EngineFlags {
   /** Copies of the directories of other machines. */
   readonly with?: readonly string[];
+  /** Whether the user accepts the risks without a question. */
+  readonly yes?: boolean;
 }
+
+const NOT_ASKED =
+  'Nothing was recovered, because there is no terminal in which you could accept these risks. ' +
+  'To accept them, repeat the command with --yes.';
 
 export async function recover(flags: RecoverFlags): Promise<ExitCode> {
   const { directory, with: given = [] } = flags;
@@ -46,8 +50,8 @@ export async function recover(flags: RecoverFlags): Promise<ExitCode> {
     for (const line of describeLosses(plan)) print(line);
     const risks = describeRisks(plan);
     for (const line of risks) printError(line);
-    if (risks.length > 0 && !(await isConfirmed())) {
-      printError('Nothing was recovered.');
+    if (risks.length > 0 && flags.yes !== true && !(await confirm('Recover anyway?', { canLoseData: true }))) {
+      printError(canAsk() ? 'Nothing was recovered.' : NOT_ASKED);
       return EXIT.failed;
     }
     const writing = plan.write((store) => recoverTables(store, [...plan.lost, ...plan.incomplete]));
@@ -220,19 +224,4 @@ function describeCopy({ directory, record }: RecordedSource, { unreadable }: Rec
         ]
       : []),
   ];
-}
-
-/** Asks in a terminal. A script has decided by running the command. */
-async function isConfirmed(): Promise<boolean> {
-  if (!process.stdin.isTTY || !(process.stdout.isTTY || process.stderr.isTTY)) return true;
-  hideProgress();
-  const terminal = createInterface({
-    input: process.stdin,
-    output: process.stderr.isTTY ? process.stderr : process.stdout,
-  });
-  // Ctrl-C and Ctrl-D close the terminal without an answer.
-  const closed = new Promise<string>((resolve) => terminal.once('close', () => resolve('')));
-  const answer = await Promise.race([terminal.question('Recover anyway? [y/N] ').catch(() => ''), closed]);
-  terminal.close();
-  return /^y(?:es)?$/i.test(answer.trim());
 }

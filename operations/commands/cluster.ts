@@ -19,6 +19,7 @@ interface Flags extends ClusterFlags {
   readonly detach?: boolean;
   readonly json?: boolean;
   readonly with?: readonly string[];
+  readonly yes?: boolean;
 }
 
 export function define(command: Command): Action {
@@ -84,6 +85,10 @@ export function define(command: Command): Action {
     )
     .option('--detach', 'run in the background; return when the cluster is up')
     .option('--json', 'with status: print JSON')
+    .option(
+      '--yes',
+      'with recover: accept the risks without a question. Without a terminal, the answer is otherwise no',
+    )
     .addOption(
       repeatable<readonly string[]>(
         '--with <dir>',
@@ -102,7 +107,7 @@ export const optionRules: OptionRules<Flags> = {
   ...sameRule(['stores', 'replicas'], onlyWithoutJoin),
   basePort: basePortRule,
   json: (_, [name]) => name !== 'status' && 'without the action status',
-  with: (_, [name]) => name !== 'recover' && 'without the action recover',
+  ...sameRule(['with', 'yes'], (_: Flags, [name]) => name !== 'recover' && 'without the action recover'),
 };
 
 export const operations = {

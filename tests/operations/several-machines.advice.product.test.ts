@@ -44,6 +44,15 @@ async function succeed(machine: string, command: string): Promise<string> {
   return result.text;
 }
 
+/** Like `succeed`. If the command has no terminal for its question, this follows its advice, too. */
+async function succeedWithConsent(machine: string, command: string): Promise<void> {
+  const { status, text } = await type(machine, command);
+  if (status === 0) return;
+  const [, option] = /repeat the command with (--\w+)\.$/m.exec(text) ?? [];
+  if (option === undefined) throw new Error(`${command} ended with status ${status}:\n${text}`);
+  await succeed(machine, `${command} ${option}`);
+}
+
 /** Does each step of the advice on the machine that it names. @returns the actions, such as `stop` */
 async function follow(here: string, advice: string): Promise<string[]> {
   const machineOf = (storeId: string): string => machines().find((name) => storesOf(name).includes(Number(storeId)))!;
@@ -55,7 +64,7 @@ async function follow(here: string, advice: string): Promise<string[]> {
       cpSync(directoryOf(machineOf(from)), join(home, here, name!), { recursive: true });
       actions.push('copy');
     } else if (command !== undefined) {
-      await succeed(on === undefined ? here : machineOf(on), command);
+      await succeedWithConsent(on === undefined ? here : machineOf(on), command);
       actions.push(command.split(' ')[1]!);
     }
   }
@@ -236,7 +245,7 @@ describe('three machines, the first with two stores', () => {
     expect(await valueOn('b')).toBe('old');
   });
 
-  test('recover changes nothing on a machine that lags, while the others serve or if the user declines', async () => {
+  test('recover changes nothing on a machine that lags, while the others serve or unless the user agrees', async () => {
     await start('a', 'b');
     await valueOn('a', 'new');
     const before = recordOf('c');
@@ -247,6 +256,8 @@ describe('three machines, the first with two stores', () => {
     await stop('a', 'b');
     const declined = await type('c', 'cluster recover', 'n');
     expect(declined).toEqual({ status: 1, text: expect.stringMatching(/does not answer[^]*Recover anyway\?/) });
+    const unasked = await type('c', 'cluster recover');
+    expect(unasked).toEqual({ status: 1, text: expect.stringMatching(/does not answer[^]*with --yes/) });
     expect(recordOf('c')).toBe(before);
     await start('b', 'c');
     expect(await valueOn('c')).toBe('new');
