@@ -22,7 +22,7 @@ import { withRemedy } from '#server/leveldb/level-error';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
 import { replaceFile } from '#server/system/files';
-import { makeFolder } from '#server/system/make-folder';
+import { makePrivateFolder } from '#server/system/private-files';
 import { NO_WINDOW } from '#server/system/system';
 import { GaveUp, type Pending } from '#server/system/waiting';
 
@@ -88,7 +88,7 @@ function appendLineEnd(file: string): void {
 
 /** Opens the output file, readable only by this user: it contains the address of the status page, with the token. */
 function openOutput(directory: string, file: string): number {
-  makeFolder(directory);
+  makePrivateFolder(directory);
   // Rotate the file, because a solution can print a lot.
   if (existsSync(file) && statSync(file).size > OUTPUT_BYTES_MAX) replaceFile(file, `${file}.1`);
   const output = openSync(file, 'a', 0o600);

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { isIdentity } from '#cluster/cluster-identity';
@@ -8,7 +8,7 @@ import { DATA_FORMAT, formatProblem } from '#server/leveldb/data-format';
 import { withRemedy } from '#server/leveldb/level-error';
 import { ClusterError } from '#server/system/cluster-error';
 import { writeDurably } from '#server/system/files';
-import { makeFolder } from '#server/system/make-folder';
+import { PRIVATE_FILE_MODE, makePrivateFolder } from '#server/system/private-files';
 
 import type { ClusterFile, SchedulerRecord } from './cluster-record';
 import { networkIn, networkJson } from './network-record';
@@ -97,8 +97,10 @@ export function writeClusterFile(directory: string, cluster: ClusterFile): void 
     ...(scheduler && { scheduler: { ...scheduler, initialized: sorted(scheduler.initialized) } }),
   };
   try {
-    makeFolder(directory);
-    writeDurably(file, `${JSON.stringify(content, undefined, 2)}\n`);
+    makePrivateFolder(directory);
+    // The owner may have shared the file with the programs of another user.
+    const mode = statSync(file, { throwIfNoEntry: false })?.mode ?? PRIVATE_FILE_MODE;
+    writeDurably(file, `${JSON.stringify(content, undefined, 2)}\n`, { mode });
   } catch (error) {
     throw new ClusterError(
       withRemedy(`${directory} cannot be written to: ${(error as Error).message}`, OTHER_DIRECTORY),

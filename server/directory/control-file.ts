@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { realPath } from '#server/system/files';
+import { PRIVATE_FILE_MODE } from '#server/system/private-files';
 
 /** The content of `control.json`: how other processes of this user reach the control API of a running cluster. */
 export interface ControlFile {
@@ -31,7 +32,8 @@ export function writeControlFile(directory: string, content: ControlFile): void 
   const file = fileIn(directory);
   // Remove the file first, because `mode` applies only when a file is created.
   rmSync(file, { force: true });
-  writeFileSync(file, `${JSON.stringify({ ...content, origin: originOf(directory) })}\n`, { mode: 0o600, flag: 'wx' });
+  const text = `${JSON.stringify({ ...content, origin: originOf(directory) })}\n`;
+  writeFileSync(file, text, { mode: PRIVATE_FILE_MODE, flag: 'wx' });
 }
 
 /**

@@ -17,7 +17,7 @@ import {
 import { TypeKVError } from '#kit/errors';
 import { LAB_FILES } from '#server/leveldb/files/format-file';
 import { writeDurably } from '#server/system/files';
-import { makeFolder } from '#server/system/make-folder';
+import { makePrivateFolder, restrictToOwner } from '#server/system/private-files';
 
 import type { ClusterFile } from './cluster-record';
 
@@ -52,7 +52,7 @@ export function identityOfDirectory(directory: string, known: ClusterFile | unde
 }
 
 /**
- * Checks that the folders belong to a store, and writes the identity into those that lack it.
+ * Checks that the folders belong to a store, closes them to other users, and writes the identity into those that lack it.
  * @param store its cluster is `UPGRADED` if `cluster.json` has no identity
  * @returns the identity of the cluster; `UPGRADED` if the folders do not have it either
  * @throws TypeKVError `DiskError` if a folder belongs to another store, or cannot be used
@@ -62,6 +62,8 @@ export function claimFolders(folders: readonly string[], store: StoreIdentity): 
   const cluster = [store, ...owners].map((owner) => owner?.cluster).find(isIdentity) ?? UPGRADED;
   for (const folder of folders)
     for (const name of [store.cluster, cluster]) checkFolder(folder, { ...store, cluster: name });
+  // An earlier release or the user may have created the folders.
+  for (const folder of folders) restrictToOwner(folder);
   if (cluster !== UPGRADED)
     for (const folder of folders.filter((_, i) => owners[i] === undefined)) markFolder(folder, { ...store, cluster });
   return cluster;
@@ -78,7 +80,7 @@ export function checkFolder(folder: string, store: StoreIdentity): void {
 export function markFolder(folder: string, { cluster, storeId }: StoreIdentity): void {
   const file = join(folder, NAME);
   try {
-    makeFolder(folder);
+    makePrivateFolder(folder);
     writeDurably(file, `${JSON.stringify({ cluster, storeId })}\n`);
   } catch (error) {
     throw new TypeKVError('DiskError', `${folder} cannot be written to: ${(error as Error).message}`);

@@ -10,7 +10,7 @@ import { checkFormat, type EngineName, LAB_FILES, recordFormat } from '#server/l
 import { levelError } from '#server/leveldb/level-error';
 import { type ProcessLock, takeLock } from '#server/leveldb/process-lock';
 import { syncFolder } from '#server/system/files';
-import { makeFolder } from '#server/system/make-folder';
+import { makePrivateFolder } from '#server/system/private-files';
 
 import { DirectoryFiles } from './directory-files';
 import type { DiskEngine, DiskOptions } from './disk-engine';
@@ -76,13 +76,13 @@ class LabBackend implements EngineBackend {
   private async claimFolder(): Promise<string> {
     const { directory, name } = this.options;
     try {
-      makeFolder(directory);
+      makePrivateFolder(directory);
       // The first check leaves a foreign folder unchanged. The second one sees what the last holder of the lock wrote.
       checkFormat(directory, name);
       this.lock = await takeLock(join(realpathSync(directory), 'engine-lock'));
       checkFormat(directory, name);
       recordFormat(directory, name);
-      makeFolder(join(directory, LAB_FILES));
+      makePrivateFolder(join(directory, LAB_FILES));
       syncFolder(directory);
       return join(directory, LAB_FILES);
     } catch (error) {

@@ -22,7 +22,7 @@ import { Integrity } from './level-integrity';
 import { LevelView } from './level-view';
 import { LevelWriter, type SyncEvents } from './level-writer';
 import { migrate } from './migration';
-import { makeFolder } from '../system/make-folder';
+import { makePrivateFolder } from '../system/private-files';
 
 export interface LevelEngineOptions {
   /** The directory of the database. Created with its parents if it does not exist. Only one engine can have it open. */
@@ -96,7 +96,7 @@ class LevelBackend implements EngineBackend {
 
   async open(): Promise<void> {
     try {
-      makeFolder(this.#directory);
+      makePrivateFolder(this.#directory);
       checkFormat(this.#directory);
       restoreFirstManifest(this.#directory);
       const { last, tables } = await checkedFiles(this.#directory);

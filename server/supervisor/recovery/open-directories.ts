@@ -10,6 +10,7 @@ import { checkFolder, hasData, identityOfDirectory } from '#server/directory/fol
 import { allAddresses } from '#server/directory/network-record';
 import { diskRemedy, isLocked, withRemedy } from '#server/leveldb/level-error';
 import { ClusterError } from '#server/system/cluster-error';
+import { restrictToOwner } from '#server/system/private-files';
 
 import { type Disks, readDisk, type StoreDisk } from './region-copies';
 
@@ -77,6 +78,8 @@ export async function openDisks(
         // This check comes first because it reports a folder that we may not read, which would seem to have no data.
         checkFolder(folder, { cluster, storeId });
         if (!hasData(folder)) throw new Error(`${folder} has no data`);
+        // Opening writes files, and a copy from another machine may have got the usual permissions.
+        restrictToOwner(folder);
         const engine = makeEngine(folder);
         opened.push(engine);
         await engine.open();
