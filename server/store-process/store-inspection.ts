@@ -4,6 +4,7 @@ import { toHex } from '#kit/bytes';
 import { confVerOf } from '#kit/store/region';
 import { areVoters, isJoint, roleOf } from '#kit/store/roles';
 import { PeerRole, type Region, type Store as StoreRecord } from '#kit/wire/meta';
+import type { CertificatePeriod } from '#server/grpc/certificate-period';
 import type { EngineName } from '#server/leveldb/files/format-file';
 
 import type { StoreMetrics } from './store-metrics';
@@ -31,6 +32,8 @@ export interface StoreInspection {
   /** The bytes of snapshots that the process has received. They show that a large region still moves. */
   readonly snapshotBytes?: number;
   readonly engine?: EngineName;
+  /** See `firstEndingPeriod`. Missing without TLS. */
+  readonly certificate?: CertificatePeriod | undefined;
   /** The stores that this store knows. Missing without a scheduler. */
   readonly stores?: readonly StoreRecord[];
   readonly metrics: StoreMetrics;

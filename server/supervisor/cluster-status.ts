@@ -3,6 +3,7 @@ import { StoreState } from '#kit/wire/meta';
 import type { EngineName } from '#server/leveldb/files/format-file';
 import type { JointVoters, StoreInspection, StoreLag } from '#server/store-process/store-inspection';
 
+import { certificateWarnings } from './certificate-warnings';
 import { machineWarnings } from './machine-warnings';
 import {
   cutOffFollowers,
@@ -31,7 +32,7 @@ export interface ClusterStatus {
   readonly stores: readonly StoreStatus[];
   /** The regions, in key order. */
   readonly regions: readonly RegionStatus[];
-  /** Sentences that say which machines the cluster cannot lose, and what to do. Empty if there are none. */
+  /** Sentences that say which certificates expire, which machines the cluster cannot lose, and what to do. */
   readonly warnings: readonly string[];
 }
 
@@ -179,7 +180,10 @@ export function clusterStatus(directory: string, replicas: number, known: readon
     schedulerStalled,
     stores,
     regions,
-    warnings: machineWarnings({ replicas, schedulerMembers, schedulerStalled, stores, regions }, here),
+    warnings: [
+      ...certificateWarnings(known, Date.now()),
+      ...machineWarnings({ replicas, schedulerMembers, schedulerStalled, stores, regions }, here),
+    ],
   };
 }
 
