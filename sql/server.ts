@@ -6,6 +6,8 @@ import { sqlError } from '#kit/sql/errors';
 
 import { memoryLimits } from './limits/server-memory';
 import { ClientConnection } from './protocol/connection';
+import { refusalPacket } from './protocol/handshake';
+import { Packets } from './protocol/packets';
 import { SqlNode, type SqlNodeOptions } from './sql-node';
 
 export interface SqlServerOptions extends SqlNodeOptions {
@@ -18,6 +20,11 @@ export interface SqlServerOptions extends SqlNodeOptions {
    * Default: no limit.
    */
   readonly connectionsMax?: () => number;
+  /**
+   * Decides about each new connection, before the server greets it. Returns `undefined` to admit it, and otherwise the
+   * message for the client. Default: all are admitted.
+   */
+  readonly checkPeer?: (socket: Socket) => Promise<string | undefined>;
 }
 
 /** How long a client may take to log in, or to close after its session, in milliseconds: MySQL's `connect_timeout`. */
@@ -34,7 +41,7 @@ export class SqlServer {
 
   constructor(private readonly options: SqlServerOptions) {
     this.node = new SqlNode({ limits: memoryLimits(getHeapStatistics().heap_size_limit), ...options });
-    this.server = createServer((socket) => this.accept(socket));
+    this.server = createServer((socket) => void this.accept(socket));
   }
 
   /** @returns the port */
@@ -51,10 +58,20 @@ export class SqlServer {
     await this.node.stop();
   }
 
-  private accept(socket: Socket): void {
+  private async accept(socket: Socket): Promise<void> {
     this.addWaiting(socket);
     socket.setNoDelay(true);
     socket.on('error', () => socket.destroy()).on('close', () => this.forget(socket));
+    const refusal = await this.options.checkPeer?.(socket);
+    if (socket.destroyed) return;
+    if (refusal === undefined) return this.serve(socket);
+    const packets = new Packets(socket);
+    packets.send(refusalPacket(refusal));
+    await packets.flush();
+    socket.destroySoon();
+  }
+
+  private serve(socket: Socket): void {
     const { identity, password } = this.options;
     const secureContext = identity && createSecureContext({ cert: identity.certificate, key: identity.key });
     const id = ++this.connections;

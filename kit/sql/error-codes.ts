@@ -52,6 +52,7 @@ export const ERROR_CODES = {
   ER_INVALID_GROUP_FUNC_USE: { code: 1111, sqlState: 'HY000' },
   ER_TABLE_MUST_HAVE_COLUMNS: { code: 1113, sqlState: '42000' },
   ER_UNKNOWN_CHARACTER_SET: { code: 1115, sqlState: '42000' },
+  ER_HOST_NOT_PRIVILEGED: { code: 1130, sqlState: 'HY000' },
   ER_WRONG_VALUE_COUNT_ON_ROW: { code: 1136, sqlState: '21S01' },
   ER_REGEXP_ERROR: { code: 1139, sqlState: '42000' },
   ER_MIX_OF_GROUP_FUNC_AND_FIELDS: { code: 1140, sqlState: '42000' },

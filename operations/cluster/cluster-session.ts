@@ -30,7 +30,7 @@ import { EndedStores } from './ended-stores';
 import { RegionNews } from './region-news';
 import { ActivityLog } from './status-page/activity-log';
 import { SampleLoad } from './status-page/sample-load';
-import { pageAddress, pageRoutes, publicFiles } from './status-page/status-page';
+import { METRICS_PATH, pageAddress, pageRoutes, publicFiles } from './status-page/status-page';
 import { type Fault, StoreFaults } from './status-page/store-faults';
 
 /** How to start a cluster: the options of the command line. */
@@ -47,6 +47,8 @@ export interface ClusterFlags {
   readonly regionSize?: number;
   /** See `LocalClusterOptions`. */
   readonly raft?: RaftKind;
+  /** See `LocalClusterOptions`. */
+  readonly allowOtherUsers?: boolean;
   /** The port of the status page. Default: any free port. */
   readonly statusPort?: number;
   /** The log level of the stores. */
@@ -247,9 +249,12 @@ export class ClusterSession {
         return {};
       },
     };
+    // A fixed port is meant for a monitoring system such as Prometheus, which runs as another user.
+    const sharesMetrics = this.flags.statusPort !== undefined || this.flags.allowOtherUsers === true;
     return startControlServer(this.flags.directory, {
       routes,
       files: publicFiles(this.cluster),
+      ownerOnly: sharesMetrics ? [] : [METRICS_PATH],
       port: this.flags.statusPort,
     });
   }

@@ -5,7 +5,9 @@ import { ClusterSession, type ClusterFlags } from '#operations/cluster/cluster-s
 import { startDetached } from '#operations/cluster/detached';
 import { needsCode } from '#operations/cluster/recover';
 import { ENGINE_KINDS, engineOfCluster } from '#operations/engine/engine-code';
+import { readClusterFile } from '#server/directory/cluster-file';
 import { ClusterError } from '#server/system/cluster-error';
+import { allowOtherUsersOption, warnIfUsersAreUnknown, WITH_TOKEN } from '#operations/other-users';
 import { LOG_FORMATS, LOG_LEVELS } from '#server/store-process/log/store-log';
 import { joinCluster } from '#server/supervisor/join-cluster';
 import { RAFT_KINDS } from '#cluster/profiles';
@@ -65,9 +67,10 @@ export function define(command: Command): Action {
       ).choices(RAFT_KINDS),
     )
     .addOption(
-      new Option('--status-port <n>', 'port of the status page and the metrics (default: any free port)').argParser(
-        port,
-      ),
+      new Option(
+        '--status-port <n>',
+        'port of the status page and the metrics, which other users may then read (default: any free port)',
+      ).argParser(port),
     )
     .option('--listen <address>', 'where store 1 listens: host or host:port (default: as last time, or 127.0.0.1)')
     .option('--advertise <address>', 'where other machines reach store 1, if it is another address')
@@ -75,6 +78,7 @@ export function define(command: Command): Action {
     .option('--cert <file>', 'the certificate of the stores of this machine (default: as last time)')
     .option('--key <file>', 'the private key of --cert')
     .option('--token-file <file>', 'a file with the token that stores and clients share (default: as last time)')
+    .addOption(allowOtherUsersOption())
     .addOption(
       new Option('--log-level <level>', 'the least important events in the logs of the stores')
         .choices(LOG_LEVELS)
@@ -106,6 +110,7 @@ export const optionRules: OptionRules<Flags> = {
   ...sameRule(['solution', 'assume'], onlyWithCode),
   ...sameRule(['stores', 'replicas'], onlyWithoutJoin),
   basePort: basePortRule,
+  allowOtherUsers: (flags, words) => onlyAtStart(flags, words) || (hasToken(flags) && WITH_TOKEN),
   json: (_, [name]) => name !== 'status' && 'without the action status',
   ...sameRule(['with', 'yes'], (_: Flags, [name]) => name !== 'recover' && 'without the action recover'),
 };
@@ -146,12 +151,24 @@ function basePortRule(flags: Flags, words: readonly string[]): string | false {
   return onlyAtStart(flags, words) || (isReplaced && `with --listen ${flags.listen}, which has a port`);
 }
 
+/** Whether the stores will have a token: that of the command line, or that of the last start. */
+function hasToken({ tokenFile, directory }: Flags): boolean {
+  try {
+    return tokenFile !== undefined || readClusterFile(directory)?.network?.security !== undefined;
+  } catch {
+    // The start reports a file that cannot be read.
+    return false;
+  }
+}
+
 async function run(
   command: Command,
   name: string | undefined,
   store: string | undefined,
   flags: Flags,
 ): Promise<ExitCode> {
+  const startsStores = name === undefined || name === 'join';
+  if (startsStores && !flags.allowOtherUsers && !hasToken(flags)) await warnIfUsersAreUnknown();
   if (name === undefined)
     return flags.detach ? startDetached(flags.directory, detachedWords(command)) : new ClusterSession(flags).run();
   if (name === 'join') return join(command, store, flags);

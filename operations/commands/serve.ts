@@ -18,6 +18,9 @@ import type { Engine } from '#kit/engine';
 import { MemEngine } from '#kit/engines/mem-engine';
 import { gradeHint } from '#operations/cluster/code-hints';
 import { ENGINE_KINDS, type EngineKind, findEngine, loadEngine } from '#operations/engine/engine-code';
+import { allowOtherUsersOption, warnIfUsersAreUnknown } from '#operations/other-users';
+import { isLoopback } from '#server/directory/security-files';
+import { parseListenAddress } from '#server/grpc/listen-address';
 import { startServer } from '#server/grpc/serve/serve';
 import { withRemedy } from '#server/leveldb/level-error';
 import { failureOf } from '#server/store-process/store-messages';
@@ -27,6 +30,7 @@ interface ServeFlags {
   readonly engine: 'mem' | EngineKind;
   readonly dir: string;
   readonly listen: string;
+  readonly allowOtherUsers?: boolean;
   readonly solution: string;
 }
 
@@ -39,17 +43,23 @@ export function define(command: Command): Action {
     )
     .option('--dir <dir>', 'where the data are stored; it is created if it does not exist', '.serve')
     .option('--listen <host:port>', 'address to listen on; port 0 selects any free port', '127.0.0.1:20160')
+    .addOption(allowOtherUsersOption())
     .addOption(solutionOption('labs'));
   return serve;
 }
 
 export const optionRules: OptionRules<ServeFlags> = {
-  ...always('engine', 'listen', 'solution'),
+  ...always('engine', 'listen', 'allowOtherUsers', 'solution'),
   dir: ({ engine }) => engine === 'mem' && 'with --engine mem, which keeps the data in memory',
 };
 
 /** Serves lab1 over gRPC until the process is told to stop, or its data are damaged. */
 async function serve(flags: ServeFlags): Promise<ExitCode> {
+  const { listen, allowOtherUsers = false } = flags;
+  if (!allowOtherUsers) {
+    requireLoopback(listen);
+    await warnIfUsersAreUnknown();
+  }
   let damaged!: (error: Error) => void;
   const damage = new Promise<Error>((resolve) => (damaged = resolve));
   const node = makeNode(flags, makeEngine(flags, damaged));
@@ -62,8 +72,8 @@ async function serve(flags: ServeFlags): Promise<ExitCode> {
     for (const line of [`The server cannot start: ${stack}`, gradeHint(flags.solution)]) printError(line);
     return EXIT.failed;
   }
-  const server = await startServer({ listen: flags.listen, handlers: node }).catch((error: Error) => {
-    throw new UsageError(`--listen ${flags.listen}: ${error.message}`);
+  const server = await startServer({ listen, allowOtherUsers, handlers: node }).catch((error: Error) => {
+    throw new UsageError(`--listen ${listen}: ${error.message}`);
   });
   const where = flags.engine === 'mem' ? 'in memory, lost when the server stops' : `on disk in ${flags.dir}`;
   print(
@@ -79,6 +89,21 @@ async function serve(flags: ServeFlags): Promise<ExitCode> {
   }
   print('Stopped.');
   return EXIT.pass;
+}
+
+/** `serve` has no token, and no system can tell it the user of a connection from another machine. */
+function requireLoopback(listen: string): void {
+  let host: string;
+  try {
+    ({ host } = parseListenAddress(listen));
+  } catch (error) {
+    throw new UsageError(`--listen ${listen}: ${(error as Error).message}`);
+  }
+  if (isLoopback(host)) return;
+  throw new UsageError(
+    `--listen ${listen}: other machines can reach this address, and serve has no token. Listen on 127.0.0.1, ` +
+      'or add --allow-other-users to let everybody who reaches the port read and write the data.',
+  );
 }
 
 function makeNode(flags: ServeFlags, engine: Engine): RawNode {

@@ -4,6 +4,7 @@ import { formatListenAddress, tryToListen } from '#server/grpc/listen-address';
 import { ProcessRuntime } from '#server/system/process-runtime';
 import { THIS_SYSTEM } from '#server/system/system';
 import { tuneForServing } from '#server/system/tune-v8';
+import { USER_GATE } from '#server/system/user-gate';
 import { GaveUp } from '#server/system/waiting';
 import { UsageError } from '#grader/usage-error';
 import { SqlError } from '#kit/sql/errors';
@@ -12,6 +13,7 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRule, type OptionRules, always } from '#cli/option-rules';
 import { PLACE_RULES, addPlaceOptions } from '#operations/cluster-place';
+import { allowOtherUsersOption, warnIfUsersAreUnknown, WITH_TOKEN } from '#operations/other-users';
 import { clientHint, SEE_STATUS } from '#operations/cluster/code-hints';
 import { port, workingSolutionOption } from '#cli/options';
 import { print, printError, printErrorUnwrapped } from '#cli/print';
@@ -43,6 +45,7 @@ export function define(command: Command): Action {
         'a file with the token of the cluster, which is the password of all users, even on loopback',
       ).env('TYPEKV_TOKEN_FILE'),
     )
+    .addOption(allowOtherUsersOption())
     .option('--memory', 'use no cluster: keep the data in memory, and lose them when the server stops')
     .addOption(workingSolutionOption('lab6b', 'whose lab6 to run, and whose lab4 with --memory'));
   return serve;
@@ -53,6 +56,7 @@ export const optionRules: OptionRules<SqlFlags> = {
   address: withCluster(PLACE_RULES.address),
   // The token is the password, even if the cluster has no TLS.
   ...always('ca', 'tokenFile', 'port', 'listen', 'memory', 'solution'),
+  allowOtherUsers: ({ tokenFile }) => tokenFile !== undefined && WITH_TOKEN,
   cert: ({ key }) => key === undefined && 'without --key',
   key: ({ cert }) => cert === undefined && 'without --cert',
 };
@@ -76,12 +80,20 @@ async function serve(flags: SqlFlags): Promise<ExitCode> {
   const runtime = new ProcessRuntime((error) => printError(`sql: ${String(error)}`));
   const data = await (flags.memory === true ? openMemory(flags.solution, runtime, code) : openCluster(flags));
   const { password, identity } = protectionOf(flags, data.security);
+  if (password !== undefined && flags.allowOtherUsers === true) {
+    data.close();
+    // The token comes from the cluster's directory, so the option's rule could not know it.
+    throw new UsageError(`--allow-other-users has no effect ${WITH_TOKEN}.`);
+  }
+  const checksUsers = password === undefined && flags.allowOtherUsers !== true;
+  if (checksUsers) await warnIfUsersAreUnknown();
   const server = new code.SqlServer({
     ...data,
     runtime,
     now: Date.now,
     log: printErrorUnwrapped,
     connectionsMax: () => THIS_SYSTEM.connectionsMax(),
+    ...(checksUsers && { checkPeer: (socket) => USER_GATE.check(socket) }),
     ...(password && { password }),
     ...(identity && { identity }),
   });

@@ -24,6 +24,7 @@ export interface SqlFlags extends ProtectionFlags {
   readonly directory: string;
   readonly address?: string;
   readonly memory?: boolean;
+  readonly allowOtherUsers?: boolean;
   readonly port: number;
   readonly solution: string;
 }

@@ -17,6 +17,8 @@ export interface StoreProcessOptions {
   readonly listen?: string;
   /** The files with the TLS certificates and the token. Default: connections are not encrypted. */
   readonly security?: SecurityFiles;
+  /** Whether a store without `security` admits other users of the machine. Default: see `UserGate`. */
+  readonly allowOtherUsers?: boolean | undefined;
   /** Default: no log. */
   readonly log?: LogOptions;
   /** The directory of the store's data. Created if it does not exist. */

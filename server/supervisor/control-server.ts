@@ -5,6 +5,7 @@ import { isSameSecret } from '#server/grpc/is-same-secret';
 import { ClusterError } from '#server/system/cluster-error';
 import { removeControlFile, writeControlFile } from '#server/directory/control-file';
 import { ConnectionLimit } from '#server/system/connection-limit';
+import { USER_GATE } from '#server/system/user-gate';
 
 /**
  * The handlers of the API, by method and path: `POST /stores/2/remove` has the key `POST /stores/:id/remove`. The
@@ -24,6 +25,8 @@ export type PublicFiles = Readonly<Record<string, () => PublicFile | Promise<Pub
 export interface ControlServerOptions {
   readonly routes: ControlRoutes;
   readonly files?: PublicFiles;
+  /** The paths of the `files` that only the server's own user gets: see `UserGate`. Default: none. */
+  readonly ownerOnly?: readonly string[];
   /** Default: any free port. */
   readonly port?: number;
 }
@@ -42,6 +45,8 @@ const CLOSE_GRACE_MS = 1_000;
 /** How long a client may take to send its request, and how long it may pause while it receives the answer. */
 const CLIENT_MS = 10_000;
 
+const STATUS_PORT = 'To show the metrics to other users, its owner starts the cluster with --status-port';
+
 /**
  * Serves the control API of a running cluster on 127.0.0.1, and writes `control.json`, with which other programs of
  * this user find it.
@@ -51,13 +56,13 @@ const CLIENT_MS = 10_000;
  */
 export async function startControlServer(
   directory: string,
-  { routes, files = {}, port: wantedPort = 0 }: ControlServerOptions,
+  { port: wantedPort = 0, ...content }: ControlServerOptions,
 ): Promise<ControlServer> {
   const token = randomBytes(32).toString('hex');
   const connections = new ConnectionLimit({ firstRequestMs: CLIENT_MS });
   const server = createServer((request, response) => {
     connections.used(request.socket);
-    void answer(request, { port, token }, routes, files).then((answered) => send(response, answered));
+    void answer(request, { port, token }, content).then((answered) => send(response, answered));
   });
   server.on('connection', (socket) => connections.add(socket));
   await new Promise<void>((resolve, reject) => server.once('error', reject).listen(wantedPort, '127.0.0.1', resolve));
@@ -82,8 +87,7 @@ interface Answer extends PublicFile {
 async function answer(
   request: IncomingMessage,
   expected: { port: number; token: string },
-  routes: ControlRoutes,
-  files: PublicFiles,
+  { routes, files = {}, ownerOnly = [] }: ControlServerOptions,
 ): Promise<Answer> {
   request.resume();
   const { host, origin, authorization = '' } = request.headers;
@@ -91,6 +95,8 @@ async function answer(
     return refused(403, 'the Host header is not this machine');
   if (origin !== undefined && origin !== `http://${host}`)
     return refused(403, 'the request comes from a page of another site');
+  const refusal = ownerOnly.includes(request.url!) ? await USER_GATE.check(request.socket, STATUS_PORT) : undefined;
+  if (refusal !== undefined) return refused(403, refusal);
   if (request.method === 'GET' && Object.hasOwn(files, request.url!)) return fileAnswer(files[request.url!]!);
   if (!isSameSecret(authorization, `Bearer ${expected.token}`)) return refused(401, 'the token is missing or wrong');
   const path = `${request.method} ${request.url}`;

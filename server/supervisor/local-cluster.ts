@@ -38,6 +38,8 @@ export interface LocalClusterOptions extends PlaceOptions {
   readonly regionMaxBytes?: number;
   /** Which Raft features to use. Default: `production`, limited to the features that the solution implements. */
   readonly raft?: RaftKind;
+  /** See `StoreProcessOptions`. The directory does not remember it, so each start must ask for the risk. */
+  readonly allowOtherUsers?: boolean;
   /** The log of each store, `store-1.log` in the directory. Default: none. */
   readonly log?: Omit<LogOptions, 'file'>;
   readonly program: StoreProgram;
@@ -164,6 +166,7 @@ export class LocalCluster {
       addresses: [...allAddresses({ addresses: this.addresses, network })],
       ...(network && { listen: network.listen.get(storeId)! }),
       ...(network?.security && { security: network.security }),
+      allowOtherUsers: this.options.allowOtherUsers,
       directory: join(directory, `store-${storeId}`),
       ...(log && { log: { ...log, file: join(directory, `store-${storeId}.log`) } }),
       wasInitialized: initialized.has(storeId),

@@ -15,6 +15,8 @@ export interface ConnectionLimitOptions {
  * would lock out everybody else.
  */
 export class ConnectionLimit {
+  /** The connections whose user is not known yet, with their deadlines. The oldest is first. */
+  private readonly waiting = new Map<Socket, NodeJS.Timeout>();
   /** The connections that have sent no request yet, with their deadlines. The oldest is first. */
   private readonly unused = new Map<Socket, NodeJS.Timeout>();
   /** The connections that have sent requests. The least recently used is first, here and in `preferred`. */
@@ -23,13 +25,34 @@ export class ConnectionLimit {
 
   constructor(private readonly options: ConnectionLimitOptions) {}
 
-  /** Registers a connection that the server has just accepted. */
+  /** Registers a connection that the server has just accepted, or admitted after `addWaiting`. */
   add(socket: Socket): void {
-    const { firstRequestMs, max = () => THIS_SYSTEM.connectionsMax() } = this.options;
-    const limit = Math.max(1, max());
-    while (this.unused.size + this.ordinary.size + this.preferred.size >= limit) this.close(this.victim(limit));
-    this.unused.set(socket, setTimeout(() => this.close(socket), firstRequestMs).unref());
+    const limit = this.limit();
+    this.removeWaiting(socket);
+    while (this.admittedCount() >= limit) this.close(this.victim(limit));
+    this.unused.set(socket, this.startDeadline(socket));
     socket.once('close', () => this.forget(socket));
+  }
+
+  /**
+   * Registers a connection that may still be refused. It replaces only others of its kind, so that a stranger cannot
+   * close admitted connections. Together they may exceed the limit by an eighth, because a full server must still be
+   * able to check new clients.
+   */
+  addWaiting(socket: Socket): void {
+    const room = Math.ceil(this.limit() * 1.125) - this.admittedCount();
+    for (const oldest of this.waiting.keys()) {
+      if (this.waiting.size < room) break;
+      this.close(oldest);
+    }
+    this.waiting.set(socket, this.startDeadline(socket));
+    socket.once('close', () => this.removeWaiting(socket));
+  }
+
+  /** Stops counting a waiting connection, and leaves it open. */
+  removeWaiting(socket: Socket): void {
+    clearTimeout(this.waiting.get(socket));
+    this.waiting.delete(socket);
   }
 
   /**
@@ -47,13 +70,30 @@ export class ConnectionLimit {
     return this.preferred.has(socket);
   }
 
+  closeWaiting(): void {
+    for (const socket of this.waiting.keys()) this.close(socket);
+  }
+
   closeUnused(): void {
     for (const socket of this.unused.keys()) this.close(socket);
   }
 
   closeAll(): void {
+    this.closeWaiting();
     this.closeUnused();
     for (const socket of [...this.ordinary, ...this.preferred]) this.close(socket);
+  }
+
+  private limit(): number {
+    return Math.max(1, this.options.max?.() ?? THIS_SYSTEM.connectionsMax());
+  }
+
+  private admittedCount(): number {
+    return this.unused.size + this.ordinary.size + this.preferred.size;
+  }
+
+  private startDeadline(socket: Socket): NodeJS.Timeout {
+    return setTimeout(() => this.close(socket), this.options.firstRequestMs).unref();
   }
 
   /**
@@ -68,6 +108,7 @@ export class ConnectionLimit {
   }
 
   private close(socket: Socket): void {
+    this.removeWaiting(socket);
     this.forget(socket);
     socket.destroy();
   }

@@ -38,6 +38,15 @@ export function greeting(connectionId: number, salt: Buffer, hasTls: boolean): B
     .toBuffer();
 }
 
+/**
+ * The error that replaces the greeting if the client may not connect. It has no SQLSTATE, because the client has not
+ * said yet that it speaks the protocol 4.1.
+ */
+export function refusalPacket(message: string): Buffer {
+  const { code } = sqlError('ER_HOST_NOT_PRIVILEGED', message);
+  return new Payload().integer(0xff, 1).integer(code, 2).bytes(Buffer.from(message)).toBuffer();
+}
+
 export interface Login {
   readonly capabilities: number;
   readonly user: string;

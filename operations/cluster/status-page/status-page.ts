@@ -17,11 +17,14 @@ export const STATUS_PAGE_SCRIPT = {
   entryPoint: 'browser/status-page/main.ts',
 };
 
-/**
- * The status page and the metrics. They contain no keys or values, so any local user may fetch them without a token.
- */
+export const METRICS_PATH = '/metrics';
+
+/** The status page and the metrics. They contain no keys or values, so they need no token. */
 export function publicFiles(cluster: LocalCluster): PublicFiles {
-  return { ...PAGE_FILES, '/metrics': async () => ({ type: PROMETHEUS_TYPE, content: await metricsText(cluster) }) };
+  return {
+    ...PAGE_FILES,
+    [METRICS_PATH]: async () => ({ type: PROMETHEUS_TYPE, content: await metricsText(cluster) }),
+  };
 }
 
 async function metricsText(cluster: LocalCluster): Promise<string> {

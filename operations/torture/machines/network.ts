@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createConnection, createServer, type Socket } from 'node:net';
 
 import { parseListenAddress } from '#server/grpc/listen-address';
+import { USER_GATE } from '#server/system/user-gate';
 
 import { FaultyLink } from './link';
 
@@ -26,7 +27,7 @@ const FIRST_LINE_BYTES_MAX = 100;
  * with a line that has its source and the address of its target. `use-network.js` writes this line.
  */
 export class Network {
-  private readonly server = createServer((socket) => this.accept(socket));
+  private readonly server = createServer((socket) => void this.accept(socket));
   private readonly sockets = new Set<Socket>();
   private readonly links = new Map<string, DirectedLink>();
   /** Applies the current fault to a link. Links that are first used during a fault get it too. */
@@ -37,6 +38,7 @@ export class Network {
 
   /** @throws Error if the port is taken */
   async open(port: number): Promise<void> {
+    await USER_GATE.prepare();
     this.server.listen(port, '127.0.0.1');
     await once(this.server, 'listening');
   }
@@ -118,8 +120,10 @@ export class Network {
     for (const link of this.links.values()) disturb(link);
   }
 
-  private accept(socket: Socket): void {
+  private async accept(socket: Socket): Promise<void> {
     this.add(socket);
+    // The stores see the user of the proxy, so it must not carry the connections of other users.
+    if ((await USER_GATE.check(socket)) !== undefined) return void socket.destroy();
     let head = Buffer.alloc(0);
     const read = (): void => {
       head = Buffer.concat([head, (socket.read() as Buffer | null) ?? Buffer.alloc(0)]);

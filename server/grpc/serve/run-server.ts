@@ -38,8 +38,8 @@ const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 
 /**
  * Starts a server. Completes when clients can connect.
  *
- * We accept the connections and hand them to grpc-js, because it can neither limit them, nor close one whose client
- * does not answer.
+ * We accept the connections and hand them to grpc-js, because it can neither check their users, nor limit them, nor
+ * close one whose client does not answer.
  * @param listen `host:port`; port 0 takes any free one; `[::1]:port` for IPv6
  * @throws TypeKVError `InvalidArgument` if `listen` is not an address
  * @throws ListenError if the port is taken, or this user may not use it
@@ -59,8 +59,7 @@ export async function runServer(
   const injector = server.createConnectionInjector(credentials);
   /** The connections that have not sent their first byte, which tells their protocol. */
   const silent = new Set<Socket>();
-  const listeners = await listenOnAll(requested, (socket) => {
-    connections.add(socket.on('error', () => undefined));
+  const serve = (socket: Socket): void => {
     if (acceptFrames === undefined) return injector.injectConnection(socket);
     silent.add(socket.once('close', () => silent.delete(socket)));
     socket.once('readable', () => {
@@ -71,10 +70,16 @@ export async function runServer(
       socket.unshift(first);
       injector.injectConnection(socket);
     });
+  };
+  await connections.prepare();
+  const listeners = await listenOnAll(requested, (socket) => {
+    socket.on('error', () => undefined);
+    connections.accept(socket, serve);
   });
   const stopNow = async (): Promise<void> => {
     // A listener has closed when its last connection has.
     const closed = listeners.map((listener) => new Promise((resolve) => listener.close(resolve)));
+    connections.closeUnadmitted();
     for (const socket of silent) socket.destroy();
     endCalls?.();
     server.tryShutdown(() => undefined);

@@ -9,26 +9,22 @@ import { addReflection } from './reflection-service';
 import { type RunningServer, runServer } from './run-server';
 import { requireToken, type Security, serverCredentials } from '#server/grpc/security';
 import { requireIdentity, type StoreOfCluster } from '#server/grpc/check-identity';
-import { ServerConnections } from './server-connections';
+import { type Admission, ServerConnections } from './server-connections';
 import { type StoreHandlers, StoreService } from './store-service';
 
-export interface ServerOptions<Handlers> {
+export interface ServerOptions<Handlers> extends Admission {
   /** `host:port`; port 0 takes any free one; `[::1]:port` for IPv6. */
   readonly listen: string;
   readonly handlers: Handlers;
 }
 
 export interface StoreServerOptions extends ServerOptions<StoreHandlers> {
-  /**
-   * The cluster's credentials. Without them, connections are not encrypted, and anyone who reaches the port may call.
-   */
+  /** The cluster's credentials. With them, connections are encrypted, and the token decides instead of the user. */
   readonly security?: Security;
   /** This store and its cluster. Calls that are meant for another one are rejected. Default: no call is checked. */
   readonly identity?: StoreOfCluster;
   /** Returns the state of the store, for `INSPECT`. */
   readonly inspect?: () => Promise<object>;
-  /** Called for each call that is rejected: see `requireToken` and `requireIdentity`. */
-  readonly refused?: (reason: string, caller: string) => void;
 }
 
 /** How long `stop` waits for calls in flight, in milliseconds. */
@@ -48,8 +44,8 @@ const STORE_OPTIONS = { ...STORE_MESSAGE_LIMITS, 'grpc.enable_channelz': 0 };
  * @throws TypeKVError `InvalidArgument` if `listen` is not an address
  * @throws ListenError if the port is taken, or this user may not use it
  */
-export async function startServer({ listen, handlers }: ServerOptions<RawCalls>): Promise<RunningServer> {
-  const connections = new ServerConnections();
+export async function startServer({ listen, handlers, ...admission }: ServerOptions<RawCalls>): Promise<RunningServer> {
+  const connections = new ServerConnections(admission);
   const server = new Server(connections.options(MESSAGE_LIMITS));
   addRawService(server, handlers);
   const health = describe(server, [STORE_SERVICE_NAME]);
@@ -67,6 +63,7 @@ export async function startStoreServer({
   security,
   identity,
   inspect,
+  allowOtherUsers,
   refused = () => undefined,
 }: StoreServerOptions): Promise<RunningServer> {
   // The token comes first, so that a stranger does not learn the identity.
@@ -74,7 +71,7 @@ export async function startStoreServer({
     ...(security ? [requireToken(security, refused)] : []),
     ...(identity ? [requireIdentity(identity, refused)] : []),
   ];
-  const connections = new ServerConnections();
+  const connections = new ServerConnections({ allowOtherUsers: security !== undefined || allowOtherUsers, refused });
   const server = new Server(connections.options({ ...STORE_OPTIONS, interceptors }));
   const offers = new FrameOffers(security, (socket, peer) => connections.usedFrames(socket, peer));
   const service = new StoreService(handlers, offers);

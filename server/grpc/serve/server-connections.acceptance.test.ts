@@ -1,4 +1,5 @@
 /** Goal: no client can exhaust or hold up a store's server. Method: real sockets that misbehave. */
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
@@ -10,6 +11,7 @@ import { GrpcConnection } from '#server/grpc/client/grpc-connection';
 import { parseListenAddress } from '#server/grpc/listen-address';
 import { StoreChannel } from '#server/grpc/channel/store-channel';
 import { THIS_SYSTEM } from '#server/system/system';
+import { USER_GATE } from '#server/system/user-gate';
 import { startStoreServer } from './serve';
 
 const handlers = { calls: { rawPut: async () => RawPutResponse.create() }, receive: () => undefined };
@@ -90,4 +92,55 @@ test('a handshake with a distant store continues after its timeout, so that a re
   for (const socket of [toStore, ...sockets]) socket.destroy();
   proxy.close();
   await server.stop();
+});
+
+/** The bytes of a whole `RawPut` call on a new connection: the preface, and the frames SETTINGS, HEADERS and DATA. */
+function bytesOfPut(): Buffer {
+  const frame = (type: number, flags: number, stream: number, payload: number[]): number[] => {
+    return [0, 0, payload.length, type, flags, 0, 0, 0, stream, ...payload];
+  };
+  const headers = [':method POST', ':scheme http', ':authority store', ':path /tinykvpb.TinyKv/RawPut']
+    .concat('content-type application/grpc')
+    .flatMap((header) => [0, ...header.split(' ').flatMap((text) => [text.length, ...Buffer.from(text)])]);
+  const frames = [...frame(4, 0, 0, []), ...frame(1, 4, 1, headers), ...frame(0, 1, 1, [0, 0, 0, 0, 0])];
+  return Buffer.from([...Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), ...frames]);
+}
+
+test.each([
+  [false, 1],
+  [true, 2],
+])(
+  'with allowOtherUsers %s, a peer that writes and closes at once and a live one make %d puts',
+  async (allow, puts) => {
+    const rawPut = jest.fn(handlers.calls.rawPut);
+    const options = { listen: '127.0.0.1:0', handlers: { ...handlers, calls: { rawPut } }, allowOtherUsers: allow };
+    const server = await startStoreServer(options);
+    // This process is blocked meanwhile, so the peer has closed before its connection is accepted.
+    const script = `const socket = net.connect(${parseListenAddress(server.address).port}, '127.0.0.1');
+    socket.write(fs.readFileSync(0), () => socket.destroy());`;
+    execFileSync(process.execPath, ['-e', script], { input: bytesOfPut() });
+    const client = new GrpcConnection(new Map([[1, server.address]]));
+    expect([await client.reachesAny(30_000), await put(client)]).toEqual([true, 'answered']);
+    client.close();
+    await server.stop();
+    expect(rawPut).toHaveBeenCalledTimes(puts);
+  },
+);
+
+test('connections that wait or are refused replace no admitted one, and a stop closes them', async () => {
+  jest.spyOn(THIS_SYSTEM, 'connectionsMax').mockReturnValue(1);
+  const server = await startStoreServer({ listen: '127.0.0.1:0', handlers });
+  const owner = connectHttp2(`http://${server.address}`);
+  await once(owner, 'remoteSettings');
+  const check = jest.spyOn(USER_GATE, 'check');
+  const ends: Promise<unknown>[] = [];
+  for (const verdict of [Promise.resolve('refused'), new Promise<never>(() => undefined)]) {
+    check.mockReturnValue(verdict);
+    for (let i = 0; i < 3; i++) ends.push(once((await silentSocket(server.address)).resume().unref(), 'end'));
+    await Promise.all(ends.slice(-3, -1));
+  }
+  check.mockRestore();
+  expect(await new Promise((resolve) => owner.ping(resolve))).toBeNull();
+  await server.stop();
+  await Promise.all(ends);
 });

@@ -2,6 +2,8 @@ import type { Socket } from 'node:net';
 import { ServerInterceptingCall, type ServerInterceptor, type ServerOptions } from '@grpc/grpc-js';
 import { TinyKvService } from '#cluster/services/gen/tinykvpb';
 import { ConnectionLimit } from '#server/system/connection-limit';
+import { USER_GATE } from '#server/system/user-gate';
+import { RefusedConnections } from './refused-connections';
 
 /** A connection without an open call is closed after this time. gRPC tells the client, which reconnects on demand. */
 const IDLE_MS = 20_000;
@@ -17,11 +19,26 @@ const CALLS_OF_STORES: readonly string[] = [TinyKvService.raft, TinyKvService.ba
   ({ path }) => path,
 );
 
-/** The connections of a gRPC server. It limits their number, and prefers those of other stores. */
+export interface Admission {
+  /** Whether to admit everybody who reaches the port. Default: see `UserGate`. */
+  readonly allowOtherUsers?: boolean | undefined;
+  /** Called for each connection or call that is refused, with the reason and the caller's `host:port`. */
+  readonly refused?: (reason: string, caller: string) => void;
+}
+
+/** The connections of a gRPC server. It checks their users, limits their number, and prefers those of other stores. */
 export class ServerConnections {
   private readonly limit = new ConnectionLimit({ firstRequestMs: FIRST_CALL_MS });
   /** The sockets by the client's `host:port`, which is all that a call knows about its connection. */
   private readonly sockets = new Map<string, Socket>();
+  private readonly refused = new RefusedConnections();
+
+  constructor(private readonly admission: Admission = {}) {}
+
+  /** Call it before the server listens. */
+  async prepare(): Promise<void> {
+    if (this.admission.allowOtherUsers !== true) await USER_GATE.prepare();
+  }
 
   /** Adds to the options of the server. A call that one of their interceptors rejects does not count as a use. */
   options(others: ServerOptions): ServerOptions {
@@ -29,8 +46,25 @@ export class ServerConnections {
     return { ...others, 'grpc.max_connection_idle_ms': IDLE_MS, interceptors };
   }
 
-  add(socket: Socket): void {
+  /** Takes a connection that was just accepted. @param serve is called if the connection is admitted */
+  accept(socket: Socket, serve: (socket: Socket) => void): void {
     const peer = `${socket.remoteAddress}:${socket.remotePort}`;
+    const admit = (): void => {
+      this.add(socket, peer);
+      serve(socket);
+    };
+    if (this.admission.allowOtherUsers === true) return admit();
+    this.limit.addWaiting(socket);
+    void USER_GATE.check(socket).then((refusal) => {
+      if (socket.destroyed) return;
+      if (refusal === undefined) return admit();
+      this.limit.removeWaiting(socket);
+      this.refused.add(socket, refusal);
+      this.admission.refused?.(refusal, peer);
+    });
+  }
+
+  private add(socket: Socket, peer: string): void {
     this.limit.add(socket);
     this.sockets.set(peer, socket);
     socket.once('close', () => this.sockets.get(peer) === socket && this.sockets.delete(peer));
@@ -41,6 +75,12 @@ export class ServerConnections {
     const stream = this.sockets.get(peer);
     this.limit.used(socket, stream !== undefined && this.limit.isPreferred(stream));
     if (stream !== undefined) this.limit.used(stream);
+  }
+
+  /** Closes the connections that wait for the check of their user, or have failed it. */
+  closeUnadmitted(): void {
+    this.limit.closeWaiting();
+    this.refused.closeAll();
   }
 
   closeAll(): void {

@@ -32,7 +32,7 @@ export class EventLog {
     return () => this.log.write('info', 'is no longer scheduler');
   }
 
-  /** Logs a call that was rejected because of its token or certificate. */
+  /** Logs a call that was rejected because of its user, token or certificate. */
   refused(reason: string, caller: string): void {
     // Drop the port, which differs for each connection and would defeat the rate limit.
     const from = caller.replace(/:\d+$/, '');

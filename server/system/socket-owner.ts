@@ -1,0 +1,172 @@
+/**
+ * Finds the user at the other end of a TCP connection, on Linux. The kernel lists the sockets of the network namespace
+ * in `/proc/net/tcp` and `/proc/net/tcp6`, so a connection within one machine has two rows, one per end. The format is
+ * described in `Documentation/networking/proc_net_tcp.rst` of the kernel.
+ */
+import { closeSync, openSync, readv } from 'node:fs';
+import { isIPv4, type Socket } from 'node:net';
+import { endianness } from 'node:os';
+import { promisify } from 'node:util';
+
+/**
+ * The id of a user, or why there is none. An `unlisted` end is on another machine or in another network namespace. A
+ * `closed` connection has lost one of its ends.
+ */
+export type Owner = number | 'unlisted' | 'closed';
+
+export type Connection = Pick<Socket, 'localAddress' | 'localPort' | 'remoteAddress' | 'remotePort' | 'destroyed'>;
+
+interface Lookup {
+  readonly connection: Connection;
+  /** The keys of the two rows: see `liveSockets`. */
+  readonly ownKey: string;
+  readonly peerKey: string;
+  readonly resolve: (owner: Owner) => void;
+  readonly reject: (error: unknown) => void;
+  reads: number;
+}
+
+/**
+ * How many reads must lack a row before we believe that it does not exist. The kernel writes the table in chunks, and
+ * can skip a row at the end of a chunk if another socket closes at that moment.
+ */
+const READS_MAX = 10;
+
+/** Looks up the owners of connections. One read of the table serves all lookups that were waiting when it began. */
+export class SocketOwners {
+  /** The lookups without a result, by their `ownKey`. */
+  private readonly waiting = new Map<string, Lookup>();
+  private isReading = false;
+
+  /** @param readTable returns the current text of both tables */
+  constructor(private readonly readTable: () => Promise<string>) {}
+
+  /**
+   * The owner of the other end. Call it as soon as the connection is accepted.
+   * @throws Error if the table cannot be read
+   */
+  find(connection: Connection): Promise<Owner> {
+    const { localAddress, localPort, remoteAddress, remotePort } = connection;
+    // A connection that was reset has no addresses.
+    if (localAddress === undefined || remoteAddress === undefined) return Promise.resolve('closed');
+    const own = encodeEnd(localAddress, localPort!);
+    const peer = encodeEnd(remoteAddress, remotePort!);
+    const ownKey = `${own} ${peer}`;
+    // After a reset, a new connection can have the same ports. Its rows must not vouch for the bytes of the old one.
+    this.waiting.get(ownKey)?.resolve('closed');
+    return new Promise((resolve, reject) => {
+      this.waiting.set(ownKey, { connection, ownKey, peerKey: `${peer} ${own}`, resolve, reject, reads: 0 });
+      if (!this.isReading) void this.readWhileWaiting();
+    });
+  }
+
+  private async readWhileWaiting(): Promise<void> {
+    this.isReading = true;
+    while (this.waiting.size > 0) {
+      const batch = [...this.waiting.values()];
+      try {
+        const live = liveSockets(await this.readTable());
+        for (const lookup of batch) this.judge(lookup, live);
+      } catch (error) {
+        for (const lookup of batch) if (this.remove(lookup)) lookup.reject(error);
+      }
+    }
+    this.isReading = false;
+  }
+
+  private judge(lookup: Lookup, live: ReadonlyMap<string, number>): void {
+    lookup.reads++;
+    const owner = ownerIn(live, lookup);
+    if (owner !== undefined && this.remove(lookup)) lookup.resolve(owner);
+  }
+
+  /** @returns false if a newer connection has replaced the lookup */
+  private remove(lookup: Lookup): boolean {
+    return this.waiting.get(lookup.ownKey) === lookup && this.waiting.delete(lookup.ownKey);
+  }
+}
+
+/** @returns `undefined` if another read is needed */
+function ownerIn(live: ReadonlyMap<string, number>, { connection, ownKey, peerKey, reads }: Lookup): Owner | undefined {
+  if (connection.destroyed) return 'closed';
+  // Our own row must be live too. Otherwise, the peer's row may belong to a new connection that is not accepted yet.
+  const isOpen = live.has(ownKey);
+  if (isOpen && live.has(peerKey)) return live.get(peerKey);
+  if (reads < READS_MAX) return undefined;
+  return isOpen ? 'unlisted' : 'closed';
+}
+
+/**
+ * A row with the state 01, established, and an inode that is not 0. Only such a row tells its user: a socket that its
+ * process has closed stays in the table for a while, and shows as root's.
+ */
+const LIVE_ROW = /^ *\d+: (\w+:\w+) (\w+:\w+) 01 \S+ \S+ \S+ +(\d+) +-?\d+ [1-9]/gm;
+
+/** The users of the live sockets, by `LOCAL REMOTE`, both as `encodeEnd` writes them. */
+function liveSockets(table: string): Map<string, number> {
+  // An IPv6 socket can be connected to an IPv4 socket. Its row then has IPv4-mapped addresses.
+  const mappedPrefix = encodeBytes([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff]);
+  const unmap = (end: string): string => (end.startsWith(mappedPrefix) ? end.slice(mappedPrefix.length) : end);
+  const users = new Map<string, number>();
+  for (const [, local, remote, user] of table.matchAll(LIVE_ROW))
+    users.set(`${unmap(local!)} ${unmap(remote!)}`, Number(user));
+  return users;
+}
+
+/** An address and a port as the table has them, such as `0100007F:4EC0` for 127.0.0.1:20160. */
+function encodeEnd(address: string, port: number): string {
+  const plain = address.replace(/^::ffff:(?=\d+\.)|%.*/g, '');
+  const bytes = isIPv4(plain) ? plain.split('.').map(Number) : ipv6Bytes(plain);
+  return `${encodeBytes(bytes)}:${port.toString(16).toUpperCase().padStart(4, '0')}`;
+}
+
+function ipv6Bytes(address: string): number[] {
+  const [head = [], tail = []] = address.split('::').map((half) => (half === '' ? [] : half.split(':')));
+  const zeros = Array<string>(8 - head.length - tail.length).fill('0');
+  const groups = [...head, ...zeros, ...tail].map((group) => Number.parseInt(group, 16));
+  return groups.flatMap((group) => [group >> 8, group & 0xff]);
+}
+
+/** The kernel prints an address as 32-bit numbers, so the order of its bytes depends on the processor. */
+function encodeBytes(bytes: readonly number[]): string {
+  const buffer = Buffer.from(bytes);
+  if (endianness() === 'LE') buffer.swap32();
+  return buffer.toString('hex').toUpperCase();
+}
+
+/**
+ * One `read` gets at most a page of the table, and a busy event loop would delay each of them. `readv` continues as
+ * long as the kernel fills each buffer, so it gets many buffers that are smaller than a page.
+ */
+const CHUNK_BYTES = 3 * 1024;
+const CHUNKS = 128;
+
+/**
+ * Opens the kernel's tables. They stay open, so that a process without free descriptors can still read them.
+ * @returns a function that reads their current text. Its calls must not overlap
+ */
+export function openSocketTables(): () => Promise<string> {
+  const descriptors: number[] = [];
+  for (const file of ['/proc/net/tcp', '/proc/net/tcp6']) {
+    try {
+      descriptors.push(openSync(file, 'r'));
+    } catch (error) {
+      // A table that the system lacks or hides counts as empty.
+      if (['ENOENT', 'EACCES'].includes((error as NodeJS.ErrnoException).code!)) continue;
+      for (const descriptor of descriptors) closeSync(descriptor);
+      throw error;
+    }
+  }
+  return async () => (await Promise.all(descriptors.map(readFromStart))).join('');
+}
+
+async function readFromStart(descriptor: number): Promise<string> {
+  const buffer = Buffer.allocUnsafe(CHUNKS * CHUNK_BYTES);
+  const chunks = Array.from({ length: CHUNKS }, (_, i) => buffer.subarray(i * CHUNK_BYTES, (i + 1) * CHUNK_BYTES));
+  let text = '';
+  for (;;) {
+    const { bytesRead } = await promisify(readv)(descriptor, chunks, text.length);
+    if (bytesRead === 0) return text;
+    text += buffer.toString('latin1', 0, bytesRead);
+  }
+}
