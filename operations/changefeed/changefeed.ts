@@ -17,7 +17,7 @@ import { findParts, loadModules } from '#operations/solution-code';
 import { hasReferenceOf } from '#grader/edition';
 import { pagePaths } from '#grader/output/page-path';
 import { UsageError } from '#grader/usage-error';
-import { EMPTY_BYTES, concatBytes } from '#kit/bytes';
+import { EMPTY_BYTES, concatBytes, toHex } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
 import { rangeOfPrefix } from '#kit/store/key-range';
 import { Unavailable } from '#kit/unavailable';
@@ -25,6 +25,7 @@ import { Unavailable } from '#kit/unavailable';
 import { copier } from './copier';
 import { type Feed, follow } from './follow';
 import { KeyLines } from './key-lines';
+import { onlyIfComplete } from './left-out';
 import { PositionFile } from './position-file';
 import { printer } from './printer';
 import { openTable } from './table-rows';
@@ -114,10 +115,13 @@ function placeOf({ copyTo = '', ca, tokenFile }: ChangefeedFlags): ClusterPlace 
 }
 
 async function print(source: ClusterClient, flags: ChangefeedFlags): Promise<ExitCode> {
-  const file = flags.position === undefined ? undefined : new PositionFile(flags.position);
-  const from = laterOf(file?.read(), flags.from) ?? (await untilAnswered(() => now(source), flags));
-  const { table: name, solution } = flags;
+  const present = await untilAnswered(() => now(source), flags);
+  const { table: name, solution, position } = flags;
   const table = name === undefined ? undefined : await untilAnswered(() => openTable(source, name, solution), flags);
+  const keys = table === undefined ? { prefix: toHex(prefixOf(flags)) } : { table: table.name };
+  const file =
+    position === undefined ? undefined : new PositionFile(position, { cluster: source.identity.current, ...keys });
+  const from = laterOf(file?.read(), flags.from) ?? present;
   const feed = await feedOf(source, { range: table?.range ?? rangeOf(flags), from, flags });
   const lines = table ?? new KeyLines(flags.hex === true);
   return follow(feed, printer({ lines, file, showsResolved: flags.resolved === true }));
@@ -132,7 +136,8 @@ async function copy(source: ClusterClient, other: ClusterClient, flags: Changefe
   const position = await untilAnswered(() => target.position(), flags, 'the other cluster');
   const from = laterOf(position, flags.from) ?? 0n;
   const feed = await feedOf(source, { range: rangeOf(flags), from, flags: { ...flags, skipCopies: true } });
-  return follow(feed, copier(target, flags.solution));
+  const sink = copier(target, flags.solution);
+  return follow(feed, flags.prefix === undefined ? onlyIfComplete(source, sink) : sink);
 }
 
 /**
@@ -160,8 +165,12 @@ function laterOf(position: bigint | undefined, from: bigint | undefined): bigint
   return position === undefined || (from !== undefined && from > position) ? from : position;
 }
 
-function rangeOf({ prefix = '', hex = false }: ChangefeedFlags): KeyRange {
-  return rangeOfPrefix(concatBytes(TRANSACTION_PREFIX, new ByteNotation(hex).parse(prefix)));
+function prefixOf({ prefix = '', hex = false }: ChangefeedFlags): Uint8Array {
+  return new ByteNotation(hex).parse(prefix);
+}
+
+function rangeOf(flags: ChangefeedFlags): KeyRange {
+  return rangeOfPrefix(concatBytes(TRANSACTION_PREFIX, prefixOf(flags)));
 }
 
 interface FeedOptions {

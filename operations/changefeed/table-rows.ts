@@ -57,6 +57,8 @@ function checkRows(check: () => void): void {
 export class TableRows implements ChangeLines {
   /** The key range in which the table's rows are stored. */
   readonly range: KeyRange;
+  /** With the database, as at the start of the feed: `test.users`. */
+  readonly name: string;
   /** The table that has taken the place of this one. Its rows are in another key range. */
   private successor: Table | undefined;
 
@@ -66,6 +68,7 @@ export class TableRows implements ChangeLines {
     private readonly read: typeof readRow,
   ) {
     this.range = rangeOfPrefix(concatBytes(SQL_PREFIX, rowPrefix(table)));
+    this.name = `${table.database}.${table.name}`;
   }
 
   /** Reads the newest definition of the table. A row that was written before a column existed has its default value. */

@@ -32,7 +32,7 @@ export function define(command: Command): Action {
       new Option(
         '--copy-to <cluster>',
         'apply the changes to another cluster: its directory, or the address of a store. It remembers the ' +
-          'position, too',
+          'position, too. Without --prefix, which may be empty, it refuses a source with SQL tables or raw keys',
       ).conflicts('position'),
     )
     .option('--hex', 'keys and values are hexadecimal')

@@ -9,11 +9,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
+import { RESERVED_KEYS_START, SQL_PREFIX } from '#cluster/keys/key-ranges';
 import { storeProgram } from '#operations/store-program';
 import { bytesOf, textOf } from '#kit/bytes';
 import { ClusterClient } from '#server/connect/cluster-client';
 import { freePorts } from '#server/supervisor/free-ports';
 import { LocalCluster } from '#server/supervisor/local-cluster';
+import { waitUntil } from '#server/system/waiting';
+import { FIRST_SCHEMA, SCHEMA_KEY, encodeSchema } from '#sql/catalogue/schema';
 
 import { ended, runTypekv, startTypekv } from '../cli/testing/run-typekv';
 
@@ -221,4 +224,49 @@ test('a feed that starts while its source or its target has no majority waits fo
   } finally {
     await stop(place);
   }
+});
+
+describe('a source with data that a copy would leave out', () => {
+  let place: Place;
+  const copy = (): string[] => ['changefeed', '--directory', place.directory, '--copy-to', target.directory];
+  const put = (keyPrefix: Uint8Array, key: Uint8Array, value: Uint8Array): Promise<void> =>
+    place.client.transactions({ keyPrefix }).run(async (transaction) => transaction.put(key, value));
+
+  beforeAll(async () => void (place = await start(1)));
+  afterAll(() => stop(place));
+
+  test('ends the copy that follows it, as soon as it has a raw key', async () => {
+    await write(place, 'followed', 1);
+    const end = ended(startTypekv(...copy()));
+    await waitUntil(
+      async () => ('followed/a' in (await dataOf(target)) ? { result: undefined } : { what: 'a copy' }),
+      {},
+    );
+    await place.client.keys().put({ cf: 'write', key: bytesOf('raw'), value: bytesOf('1') });
+    expect(await end).toMatchObject({ status: EXIT.usage, stderr: expect.stringContaining('has raw keys,') });
+  });
+
+  test('is refused before anything is copied, and the advice copies the keys of transactions', async () => {
+    const view = { database: 'test', name: 'one', columns: ['1'], query: 'SELECT 1' };
+    await put(SQL_PREFIX, SCHEMA_KEY, encodeSchema({ ...FIRST_SCHEMA, views: [view] }));
+    await put(RESERVED_KEYS_START, bytesOf('key'), bytesOf('1'));
+    await write(place, 'refused', 1);
+    const { status, stderr } = await runTypekv(...copy(), '--once');
+    expect([status, stderr]).toEqual([EXIT.usage, expect.stringMatching(/SQL tables and raw keys and reserved keys/)]);
+    expect(await dataOf(target)).not.toHaveProperty(['refused/a']);
+    const [, option] = /add (\S+) for all/.exec(stderr)!;
+    expect(await runTypekv(...copy(), '--once', option!)).toMatchObject({ status: EXIT.pass });
+    expect(await dataOf(target)).toHaveProperty(['refused/a'], '1');
+  });
+});
+
+test('a position does not continue in another cluster, unless the user follows the advice', async () => {
+  const file = join(source.directory, 'moved');
+  const feed = ({ directory }: Place, ...more: string[]): ReturnType<typeof runTypekv> =>
+    runTypekv('changefeed', '--directory', directory, '--position', file, '--once', ...more);
+  await feed(source);
+  const { status, stderr } = await feed(target);
+  expect([status, stderr]).toEqual([EXIT.usage, expect.stringContaining('another cluster')]);
+  rmSync(file);
+  expect(await feed(target, .../--from \d+/.exec(stderr)![0].split(' '))).toMatchObject({ status: EXIT.pass });
 });
