@@ -2,7 +2,7 @@
  * The format of `kv export`: one JSON object per line.
  *
  * ```text
- * {"typekv":2,"timestamp":"468532103168032768"}
+ * {"typekv":2,"timestamp":"468532103168032768","cluster":"3f9c2a71d04be658"}
  * {"key":"greeting","value":"hello","n":1,"crc":"…"}
  * {"cf":"default","key":{"hex":"00ff"},"value":"raw","n":2,"crc":"…"}
  * {"entries":2}
@@ -12,7 +12,8 @@
  * missing if the cluster has no transactions. Entries with a column family are raw (non-transactional) data. Bytes are
  * text, or an object with hexadecimal digits if they are not UTF-8. `n` counts the entries, and `crc` is `checksumOf`.
  * A file without the last line is incomplete. The first line of an export with `--prefix` has the field `prefix`, in
- * hexadecimal digits.
+ * hexadecimal digits. An import does not use `cluster`, the identity of the exported cluster, and `hex`, which is true
+ * after `--hex`. They keep another export from continuing the file.
  *
  * An entry with a `space` belongs to SQL or to the reserved keys.
  *
@@ -22,6 +23,7 @@ import { crc32 } from 'node:zlib';
 
 import { measureJson } from '#grader/json-text';
 import { UsageError } from '#grader/usage-error';
+import { isIdentity } from '#cluster/cluster-identity';
 import { RESERVED_KEYS_START } from '#cluster/keys/key-ranges';
 import { TIMESTAMP_MS_MAX } from '#cluster/scheduler/timestamp-oracle';
 import { bytesOf, compareBytes, toHex } from '#kit/bytes';
@@ -45,7 +47,9 @@ const SPACES = ['schema', 'sql', 'reserved'] as const;
 export interface DumpHeader {
   readonly typekv: number;
   readonly timestamp?: string;
+  readonly cluster?: string;
   readonly prefix?: string;
+  readonly hex?: true;
 }
 
 export interface DumpEntry {
@@ -79,13 +83,10 @@ export function shown(bytes: Uint8Array): string | { hex: string } {
   }
 }
 
-/**
- * @param number counts the entries of the export from 1
- * @param hex whether to write even text as hexadecimal digits
- */
-export function entryLine(header: DumpHeader, number: number, entry: DumpEntry, hex = false): string {
+/** @param number counts the entries of the export from 1 */
+export function entryLine(header: DumpHeader, number: number, entry: DumpEntry): string {
   const { cf, space } = entry;
-  const [key, value] = [entry.key, entry.value].map((bytes) => (hex ? { hex: toHex(bytes) } : shown(bytes)));
+  const [key, value] = [entry.key, entry.value].map((bytes) => (header.hex ? { hex: toHex(bytes) } : shown(bytes)));
   const crc = checksumOf(header, number, entry);
   return `${JSON.stringify({ cf, space, key, value, n: number, crc })}\n`;
 }
@@ -112,16 +113,22 @@ export function parseDumpLine(text: string): DumpLine {
   return { kind: 'end', entries };
 }
 
-function headerIn({ typekv, timestamp, prefix, ...others }: Partial<Record<string, unknown>>): DumpLine {
+function headerIn({ typekv, timestamp, cluster, prefix, hex, ...others }: Partial<Record<string, unknown>>): DumpLine {
+  if (typeof typekv !== 'number')
+    throw new UsageError(
+      `its version ${JSON.stringify(typekv)} is not a number. Write it without quotes: {"typekv":1}`,
+    );
   if (typekv !== 1 && typekv !== DUMP_VERSION)
     throw new UsageError(
-      `it has version ${JSON.stringify(typekv)} of the format, and this version of TypeKV reads 1 and ${DUMP_VERSION}`,
+      `it has version ${typekv} of the format, and this version of TypeKV reads 1 and ${DUMP_VERSION}`,
     );
   checkNone(others);
   if (timestamp !== undefined && !isTimestamp(timestamp))
     throw new UsageError('its timestamp is not a text of digits for a time before the year 3000');
   if (prefix !== undefined && typeof prefix !== 'string') throw new UsageError('its prefix is not a text');
-  return { kind: 'header', typekv, timestamp, prefix };
+  if (cluster !== undefined && !isIdentity(cluster)) throw new UsageError('its cluster is not the identity of one');
+  if (hex !== undefined && hex !== true) throw new UsageError('its field "hex" is not true');
+  return { kind: 'header', typekv, timestamp, cluster, prefix, hex };
 }
 
 function entryIn({ cf, space, key, value, n, crc, ...others }: Partial<Record<string, unknown>>): EntryLine {

@@ -60,6 +60,10 @@ test('Windows-1252 is refused at its first line that is not UTF-8', async () => 
   await expect(read(Buffer.from(LINES.join('\n'), 'latin1'))).rejects.toThrow(/^line 2 .* not UTF-8/);
 });
 
+test.each(['', '\r'])('line ends of CR alone are named, with the end %j', async (end) => {
+  await expect(read(Buffer.from(LINES.join('\r') + end))).rejects.toThrow(/^line 1 ends with CR alone.* line ends$/);
+});
+
 test.each(['\ufeff', ''])('UTF-16 with the mark %j is refused, in both orders of bytes', async (mark) => {
   const bytes = (): Buffer => Buffer.from(mark + LINES.join('\n'), 'utf16le');
   for (const each of [bytes(), bytes().swap16()])
@@ -78,6 +82,7 @@ test.each<[string, string[], RegExp]>([
   ['a missing line in version 1', OLD.toSpliced(1, 1), /^line 3 .* missing/],
   ['a repeated line in version 1', OLD.with(2, OLD[1]!), /^line 3 .* repeats/],
   ['a later version', ['{"typekv":3}'], /version 3 of the format/],
+  ['a version in quotes', ['{"typekv":"1"}'], /version "1" is not a number/],
   ['other text', OLD.with(1, 'hello'), /^line 2 .* not a JSON object/],
   ['no value', OLD.with(1, '{"key":"a"}'), /its value is neither/],
   ['half of a byte', OLD.with(1, '{"key":{"hex":"0"},"value":""}'), /its key is neither/],

@@ -6,6 +6,14 @@ import { checkSchema } from './check-schema';
 import { type DumpEntry, type DumpHeader, type EntryLine, checksumOf, parseDumpLine } from './dump-format';
 import { type Line, linesOf, decodeLine } from './text-lines';
 
+export interface NumberedEntry {
+  readonly entry: DumpEntry;
+  readonly line: number;
+}
+
+/** JSON has no unescaped CR inside a text, so this is the border between two lines. */
+const CR_BETWEEN_OBJECTS = /\}\r+\{/;
+
 /** Reads the lines of an export in order, and checks that none is damaged, missing or repeated. */
 export class DumpReader {
   header: DumpHeader | undefined;
@@ -21,7 +29,7 @@ export class DumpReader {
    * The entries of a whole export, each with the number of its line.
    * @throws UsageError at the first line that is wrong, or if the export is not complete
    */
-  async *read(source: AsyncIterable<Uint8Array>): AsyncGenerator<{ readonly entry: DumpEntry; readonly line: number }> {
+  async *read(source: AsyncIterable<Uint8Array>): AsyncGenerator<NumberedEntry> {
     for await (const line of linesOf(source)) {
       const entry = this.take(line);
       if (entry !== undefined) yield { entry, line: line.number };
@@ -38,11 +46,14 @@ export class DumpReader {
    */
   take(line: Line): DumpEntry | undefined {
     this.lines = line.number;
+    let text = '';
     try {
-      const text = decodeLine(line);
+      text = decodeLine(line);
       return text.trim() === '' ? undefined : this.takeText(text);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
+      if (CR_BETWEEN_OBJECTS.test(text))
+        throw new UsageError(`line ${line.number} ends with CR alone. Save the file with LF or CRLF as its line ends`);
       const cut = line.isEnded || this.isComplete ? '' : '. The input ends in this line, so it may be cut';
       throw new UsageError(`line ${line.number} cannot be read: ${error.message}${cut}`);
     }

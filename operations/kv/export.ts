@@ -1,8 +1,9 @@
-import { createReadStream, existsSync } from 'node:fs';
+import { createReadStream, existsSync, fstatSync, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 
 import { showCount, showProgress } from '#cli/progress/progress';
 import { UsageError } from '#grader/usage-error';
+import { isIdentity } from '#cluster/cluster-identity';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
 import { RESERVED_KEYS_START, SQL_PREFIX, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
@@ -11,6 +12,7 @@ import { Transaction } from '#server/connect/data';
 import { RawData } from '#server/connect/raw-data';
 import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
 import { isOutputUseful, outputWritten } from '#server/store-process/process-output';
+import { PRIVATE_FILE_MODE, restrictToOwner } from '#server/system/private-files';
 import { SCHEMA_KEY } from '#sql/catalogue/schema';
 import { belongsToTable } from '#sql/catalogue/table-import';
 import { EMPTY_BYTES, bytesOf, concatBytes, toHex } from '#kit/bytes';
@@ -18,13 +20,13 @@ import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { KeyValue } from '#kit/engine';
 import { nextUserKey } from '#kit/mvcc/keys';
 
-import { DUMP_VERSION, type DumpEntry, entryLine } from './dump-format';
+import { DUMP_VERSION, type DumpEntry, type DumpHeader, entryLine } from './dump-format';
 import { DumpReader } from './dump-reader';
 import { linesOf } from './text-lines';
 
 /** How far an earlier export has written a file. */
 interface Progress {
-  readonly timestamp: string | undefined;
+  readonly header: DumpHeader;
   readonly entries: number;
   readonly last: DumpEntry | undefined;
   /** The total size in bytes of the complete lines in the file. A truncated last line does not count. */
@@ -47,27 +49,34 @@ const WRITE_CHARACTERS = 64 * 1024;
  * Exports all data of a cluster: first those of SQL and of transactions as of one timestamp, then the raw data.
  *
  * @returns the number of entries
- * @throws UsageError if the file is already complete or is not an export; Unavailable
+ * @throws UsageError if the file exists, and is not an unfinished export of this cluster with the same options;
+ *   Unavailable
  */
 export async function exportData(
   cluster: ClusterClient,
   times: CallTimes,
   { file, prefix, hex }: ExportOptions,
 ): Promise<number> {
-  const prefixDigits = prefix && toHex(prefix);
   showProgress('Starting the export');
-  const progress = file !== undefined && existsSync(file) ? await progressOf(file, prefixDigits) : undefined;
+  const wanted: DumpHeader = {
+    typekv: DUMP_VERSION,
+    // The first line names the timestamp before the other fields.
+    timestamp: undefined,
+    cluster: await identityOf(cluster, times),
+    prefix: prefix && toHex(prefix),
+    hex: hex === true || undefined,
+  };
+  const progress = file !== undefined && existsSync(file) ? await progressOf(file, wanted) : undefined;
   const transaction = cluster.scheduler && (await begin(cluster, times, progress));
-  const output = new Output(file === undefined ? undefined : await open(file, 'a'));
+  const output = new Output(await openPrivately(file));
   try {
     await output.begin(progress?.bytes);
-    const timestamp = progress === undefined ? transaction?.startTimestamp.toString() : progress.timestamp;
-    const header = { typekv: DUMP_VERSION, timestamp, prefix: prefixDigits };
+    const header = progress?.header ?? { ...wanted, timestamp: transaction?.startTimestamp.toString() };
     if (progress === undefined) output.add(`${JSON.stringify(header)}\n`);
     let entries = progress?.entries ?? 0;
     const sources = sourcesOf(cluster, times, transaction, prefix);
     for await (const entry of entriesAfter(progress?.last, sources)) {
-      output.add(entryLine(header, ++entries, entry, hex));
+      output.add(entryLine(header, ++entries, entry));
       showCount('Exporting', entries, 'entries');
       if (output.isFull) await output.write();
       if (!output.isUseful) return entries;
@@ -80,9 +89,33 @@ export async function exportData(
   }
 }
 
+/** `undefined` if the stores have no identity, as in a cluster of an earlier release that is being upgraded. */
+async function identityOf(cluster: ClusterClient, times: CallTimes): Promise<string | undefined> {
+  // The client may learn the identity only from the first answer.
+  if (!isIdentity(cluster.identity.current)) await new RawData(cluster.keys(times)).get(EMPTY_BYTES);
+  const { current } = cluster.identity;
+  return isIdentity(current) ? current : undefined;
+}
+
+/**
+ * Opens the output so that only its owner can read it, even if the file exists or the shell has created it.
+ * @returns `undefined` for standard output
+ * @throws UsageError if an existing file stays readable for other users
+ */
+async function openPrivately(file: string | undefined): Promise<FileHandle | undefined> {
+  if (file === undefined) {
+    if (fstatSync(process.stdout.fd).isFile()) restrictToOwner(process.stdout.fd);
+    return undefined;
+  }
+  if (existsSync(file) && statSync(file).isFile() && !restrictToOwner(file))
+    throw new UsageError(`Other users can read ${file}, and you may not change that. Use another name.`);
+  return open(file, 'a', PRIVATE_FILE_MODE);
+}
+
 function begin(cluster: ClusterClient, times: CallTimes, progress: Progress | undefined): Promise<ClientTransaction> {
   const client = cluster.transactions({ ...times, lockWaitMs: times.timeoutMs, keyPrefix: EMPTY_BYTES });
-  return progress?.timestamp === undefined ? client.begin() : client.beginAt(BigInt(progress.timestamp));
+  const timestamp = progress?.header.timestamp;
+  return timestamp === undefined ? client.begin() : client.beginAt(BigInt(timestamp));
 }
 
 /** The entries of one key space or column family. */
@@ -137,10 +170,10 @@ async function* entriesAfter(last: DumpEntry | undefined, sources: readonly Sour
 
 /**
  * Reads how far an earlier export got.
- * @param prefix that of this export, in hexadecimal digits
+ * @param wanted the first line of this export, without a timestamp
  * @throws UsageError if the file cannot be resumed
  */
-async function progressOf(file: string, prefix: string | undefined): Promise<Progress | undefined> {
+async function progressOf(file: string, wanted: DumpHeader): Promise<Progress | undefined> {
   const reader = new DumpReader();
   let last: DumpEntry | undefined;
   let bytes = 0;
@@ -155,15 +188,21 @@ async function progressOf(file: string, prefix: string | undefined): Promise<Pro
       showCount('Reading the unfinished export', line.number, 'lines');
     }
     if (reader.isComplete) throw new UsageError('it is a complete export');
-    if (reader.header !== undefined && reader.header.typekv !== DUMP_VERSION)
-      throw new UsageError('an earlier release began it, so it would lack the tables of SQL');
-    if (reader.header !== undefined && reader.header.prefix !== prefix)
-      throw new UsageError('it was begun with another --prefix');
+    if (reader.header !== undefined) checkSameExport(reader.header, wanted);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     throw new UsageError(`${file} cannot be continued: ${error.message}. Use another name, or delete the file.`);
   }
-  return reader.header && { timestamp: reader.header.timestamp, entries: reader.entries, last, bytes };
+  return reader.header && { header: reader.header, entries: reader.entries, last, bytes };
+}
+
+function checkSameExport(begun: DumpHeader, wanted: DumpHeader): void {
+  if (begun.cluster === undefined)
+    throw new UsageError('it does not name its cluster, so it may be the export of another one');
+  if (begun.cluster !== wanted.cluster)
+    throw new UsageError('it was begun with another cluster, or with this one before a recovery');
+  if (begun.prefix !== wanted.prefix) throw new UsageError('it was begun with another --prefix');
+  if (begun.hex !== wanted.hex) throw new UsageError(`it was begun ${begun.hex ? 'with' : 'without'} --hex`);
 }
 
 function beginsLikeHeader(bytes: Uint8Array): boolean {

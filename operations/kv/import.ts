@@ -11,11 +11,12 @@ import { ProcessRuntime } from '#server/system/process-runtime';
 import { decodeSchema } from '#sql/catalogue/schema';
 import { SCHEMA_TIMES } from '#sql/catalogue/schema-times';
 import { TableImport } from '#sql/catalogue/table-import';
-import { EMPTY_BYTES } from '#kit/bytes';
+import { EMPTY_BYTES, equalBytes } from '#kit/bytes';
 import { Unavailable } from '#kit/unavailable';
 
+import { checkedEntries, prefixOf } from './check-import';
 import type { DumpEntry, DumpHeader } from './dump-format';
-import { DumpReader } from './dump-reader';
+import { DumpReader, type NumberedEntry } from './dump-reader';
 
 // The error handler is empty: this runtime sets no timers, so no callback can fail.
 const runtime = new ProcessRuntime(() => undefined);
@@ -60,13 +61,14 @@ export async function importData(
   const writer = new ImportWriter(cluster, times);
   const reader = new DumpReader();
   try {
-    const total = input.isRepeatable ? await checkAll(input, skip) : undefined;
-    for await (const { entry, line } of reader.read(input.read())) {
+    const total = input.isRepeatable ? await checkAll(input, skip, writer) : undefined;
+    for await (const { entry, line } of checkedEntries(reader, input.read())) {
       if (input.isTyped !== true) showCount('Importing', reader.entries - 1, 'entries', total);
       if (entry.space === 'schema') await writer.beginTables(entry.value, reader.header!, line <= skip);
       // The first entry has confirmed the header with its checksum, and its tables are not refused.
       if (reader.entries === 1) await writer.catchUp(reader.header!);
-      if (entry.space !== 'schema' && line > skip) await writer.add(entry, line);
+      if (line <= skip) writer.skip({ entry, line });
+      else if (entry.space !== 'schema') await writer.add(entry, line);
     }
     checkSkip(reader, skip);
     if (reader.entries === 0) await writer.catchUp(reader.header!);
@@ -80,10 +82,15 @@ export async function importData(
 }
 
 /** @returns the number of entries */
-async function checkAll(input: ImportInput, skip: number): Promise<number> {
+async function checkAll(input: ImportInput, skip: number, writer: ImportWriter): Promise<number> {
   const reader = new DumpReader();
-  for await (const _ of reader.read(input.read())) showCount('Checking the export', reader.entries, 'entries');
+  let needsTransactions = false;
+  for await (const { entry } of checkedEntries(reader, input.read())) {
+    needsTransactions ||= entry.cf === undefined;
+    showCount('Checking the export', reader.entries, 'entries');
+  }
   checkSkip(reader, skip);
+  if (needsTransactions) await writer.checkTransactions();
   return reader.entries;
 }
 
@@ -105,12 +112,19 @@ class ImportWriter {
   /** The batches in flight, in line order. */
   private readonly running: { readonly lastLine: number; readonly written: Promise<void> }[] = [];
   private writtenLine = 0;
+  /** The last skipped entry, until it is found in the cluster. */
+  private skipped: NumberedEntry | undefined;
 
   constructor(
     private readonly cluster: ClusterClient,
     private readonly times: Required<CallTimes>,
   ) {
     this.keys = cluster.keys(times);
+  }
+
+  /** @throws NoTransactions or RequestRefused if the stores run a solution without transactions */
+  checkTransactions(): Promise<void> {
+    return this.repeat(async () => void (await this.transactions(TRANSACTION_PREFIX).getNewest(EMPTY_BYTES)));
   }
 
   /** @param isResumed whether an earlier import has written some of the rows */
@@ -135,7 +149,29 @@ class ImportWriter {
     });
   }
 
+  /** Notes an entry that an earlier import has written. For the entries of SQL, `beginTables` has checked that. */
+  skip(skipped: NumberedEntry): void {
+    if (prefixOf(skipped.entry) !== SQL_PREFIX) this.skipped = skipped;
+  }
+
+  /** @throws UsageError if the earlier import had another file or another cluster, as far as one entry shows that */
+  private async checkSkipped({ entry, line }: NumberedEntry): Promise<void> {
+    const { cf, key, value } = entry;
+    await this.repeat(async () => {
+      const found = await (cf === undefined
+        ? this.transactions(prefixOf(entry)).getNewest(key)
+        : new RawData(this.keys, cf).get(key));
+      if (found !== undefined && equalBytes(found, value)) return;
+      throw new UsageError(
+        `--skip leaves out line ${line}, but the cluster does not have its entry. The earlier import may have had ` +
+          'another file or cluster. Import without --skip',
+      );
+    });
+    this.skipped = undefined;
+  }
+
   async add(entry: DumpEntry, line: number): Promise<void> {
+    if (this.skipped !== undefined) await this.checkSkipped(this.skipped);
     const size = entry.key.length + entry.value.length;
     const isFull = this.batch.length === BATCH_ENTRIES || this.bytes + size > BATCH_BYTES;
     if (isFull || this.batch[0]?.cf !== entry.cf || this.batch[0]?.space !== entry.space) await this.flush();
@@ -145,6 +181,7 @@ class ImportWriter {
   }
 
   async finish(): Promise<void> {
+    if (this.skipped !== undefined) await this.checkSkipped(this.skipped);
     await this.flush();
     while (this.running.length > 0) await this.waitForOldestBatch();
     await this.repeat(async () => this.tables?.publish());
@@ -186,7 +223,7 @@ class ImportWriter {
   private async write(batch: readonly DumpEntry[]): Promise<void> {
     const { cf, space } = batch[0]!;
     if (cf === undefined) {
-      const client = this.transactions(space === 'reserved' ? EMPTY_BYTES : TRANSACTION_PREFIX);
+      const client = this.transactions(prefixOf({ space }));
       this.hasWritten = true;
       await this.repeat(() => (space === 'sql' ? this.tables!.write(batch) : this.commit(client, batch)));
     } else {

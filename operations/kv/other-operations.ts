@@ -7,6 +7,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { NoTransactions, NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
 import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
+import { UsageError } from '#grader/usage-error';
 import { quantity } from '#kit/quantity';
 import { Unavailable } from '#kit/unavailable';
 
@@ -81,7 +82,7 @@ export async function importEntries(
   printError(
     hasWritten
       ? `The import stopped: ${error.message}. Everything up to line ${lines} is written. ` +
-          `To continue there, add --skip ${lines}.`
+          `To continue there, ${error instanceof UsageError ? 'correct the input, and ' : ''}add --skip ${lines}.`
       : `Nothing was imported: ${error.message}.`,
   );
   if (isSilence(error)) for (const line of clientHint(flags)) printError(line);

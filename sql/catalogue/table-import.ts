@@ -32,6 +32,20 @@ export function belongsToTable(key: Uint8Array): boolean {
   return tableKeyOf(key) !== undefined;
 }
 
+/**
+ * The key that a row, an index entry or a counter gets in this cluster; `undefined` if it is not imported.
+ * @param offset what is added to the id of each table
+ * @throws TypeKVError `InvalidArgument` if the key belongs to no table that the imported schema can have had
+ */
+export function importedKey(imported: Schema, key: Uint8Array, offset: number): Uint8Array | undefined {
+  // The counter 0 numbers rows of several tables. This cluster keeps its own, and inserts skip used numbers.
+  if (equalBytes(key, counterKey(0))) return undefined;
+  const found = tableKeyOf(key);
+  if (found === undefined || found.id < 1 || found.id >= imported.nextTableId)
+    throw refused('an entry of SQL belongs to no table of its schema');
+  return found.withId(found.id + offset);
+}
+
 /** The key under which an unfinished import has reserved its ids. */
 export function importKey(name: string): Uint8Array {
   return catalogueKey(`import/${name}`);
@@ -90,12 +104,8 @@ export class TableImport {
       if ((await this.storedOffset(transaction)) !== this.offset)
         throw refused('another import of the same tables has finished');
       for (const { key, value } of entries) {
-        // The counter 0 numbers rows of several tables. This cluster keeps its own, and inserts skip used numbers.
-        if (equalBytes(key, counterKey(0))) continue;
-        const found = tableKeyOf(key);
-        if (found === undefined || found.id < 1 || found.id >= this.imported.nextTableId)
-          throw refused('an entry of SQL belongs to no table of its schema');
-        transaction.put(found.withId(found.id + this.offset), value);
+        const moved = importedKey(this.imported, key, this.offset);
+        if (moved !== undefined) transaction.put(moved, value);
       }
     });
   }

@@ -72,7 +72,19 @@ test('an export with --prefix has only these keys, continues only with this pref
   expect([...whole.matchAll(/"key":"(\w+)"/g)].map(([, key]) => key)).toEqual(['x1', 'x2', 'x1', 'x2']);
   writeFileSync(file, `${whole.split('\n').slice(0, 2).join('\n')}\n`);
   expect((await kv(['export', file])).stderr).toContain('it was begun with another --prefix');
+  expect((await kv(['export', '--hex', '--prefix', '78', file])).stderr).toContain('it was begun without --hex');
   await kv(['export', '--prefix', 'x', file]);
   expect(readFileSync(file, 'utf8')).toBe(whole);
   expect((await kv(['import', file])).stdout).toBe('Imported 4 entries.\n');
+});
+
+test.each([
+  ['another cluster', '0123456789abcdef', 'it was begun with another cluster'],
+  ['0.10.0', undefined, 'does not name its cluster'],
+])('an unfinished export of %s is not continued', async (_, cluster, message) => {
+  const [first] = (await kv(['export'])).stdout.split('\n');
+  const unfinished = `${JSON.stringify({ ...(JSON.parse(first!) as object), cluster })}\n`;
+  writeFileSync(file, unfinished);
+  expect(await kv(['export', file])).toMatchObject({ status: EXIT.usage, stderr: expect.stringContaining(message) });
+  expect(readFileSync(file, 'utf8')).toBe(unfinished);
 });
