@@ -21,6 +21,7 @@ import { ENGINE_KINDS, type EngineKind, findEngine, loadEngine } from '#operatio
 import { allowOtherUsersOption, warnIfUsersAreUnknown } from '#operations/other-users';
 import { isLoopback } from '#server/directory/security-files';
 import { parseListenAddress } from '#server/grpc/listen-address';
+import { keepDataPrivate } from '#server/engines/private-data';
 import { startServer } from '#server/grpc/serve/serve';
 import { withRemedy } from '#server/leveldb/level-error';
 import { failureOf } from '#server/store-process/store-messages';
@@ -63,6 +64,7 @@ async function serve(flags: ServeFlags): Promise<ExitCode> {
   let damaged!: (error: Error) => void;
   const damage = new Promise<Error>((resolve) => (damaged = resolve));
   const node = makeNode(flags, makeEngine(flags, damaged));
+  if (flags.engine !== 'mem') keepDataPrivate(flags.dir);
   try {
     await node.start();
   } catch (error) {

@@ -14,7 +14,7 @@ import { discardFiles } from '../system/files';
 import { listNames } from '../system/list-files';
 
 /** The names of all files of LevelDB, except for the locked one. */
-const DATABASE_FILE = /^(CURRENT|LOG|LOG\.old|MANIFEST-\d+|\d+\.(log|ldb|dbtmp))$/;
+export const DATABASE_FILE = /^(CURRENT|LOG|LOG\.old|MANIFEST-\d+|\d+\.(log|ldb|dbtmp))$/;
 
 export interface ProcessLock {
   release(): Promise<void>;
