@@ -1,4 +1,4 @@
-/** A feed has only the keys of transactions. This file keeps a copy from lacking other data without the user knowing. */
+/** A feed has only the keys of transactions. This file refuses a copy that would lack other data. */
 import { RESERVED_KEYS_START, SQL_PREFIX } from '#cluster/keys/key-ranges';
 import { UsageError } from '#grader/usage-error';
 import { EMPTY_BYTES } from '#kit/bytes';
@@ -55,8 +55,10 @@ async function hasTables(source: ClusterClient): Promise<boolean> {
 }
 
 async function hasRawKeys(source: ClusterClient): Promise<boolean> {
-  for (const cf of DATA_COLUMN_FAMILIES)
-    for await (const _ of new RawData(source.keys(), cf).scan({ limit: 1 })) return true;
+  for (const cf of DATA_COLUMN_FAMILIES) {
+    const entries = new RawData(source.keys(), cf).scan({ limit: 1 });
+    if ((await entries[Symbol.asyncIterator]().next()).done !== true) return true;
+  }
   return false;
 }
 

@@ -33,7 +33,7 @@ export class PositionFile {
 
   /**
    * The saved position, or `undefined` if the file does not exist.
-   * @throws UsageError if the file is not a position file, or belongs to another feed, whose position would skip changes
+   * @throws UsageError if the file is not a position file, or belongs to another feed
    */
   read(): bigint | undefined {
     if (!existsSync(this.path)) return undefined;

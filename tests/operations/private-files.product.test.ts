@@ -58,7 +58,8 @@ withModes('with an open umask', () => {
 
   test('others can read no file of a cluster, a joined machine, an export, a feed or a recovery', async () => {
     const port = await freePorts(4);
-    fs.mkdirSync(join(home, 'made', 'store-2'), { recursive: true });
+    // The first store that joins gets the id 1000.
+    fs.mkdirSync(join(home, 'made', 'store-1000'), { recursive: true });
     await typekv.run(['cluster', '--detach', ...REFERENCE, '--stores=1', '--replicas=1', `--base-port=${port}`]);
     await typekv.run(['kv', 'put', 'card', SECRET]);
     await typekv.run(['kv', 'export', 'new.jsonl']);
