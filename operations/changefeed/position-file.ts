@@ -47,7 +47,8 @@ export class PositionFile {
     if (other === undefined) return BigInt(saved.position);
     throw new UsageError(
       `${this.path} has the position of a feed ${other}, so this feed could skip changes. Use another name. ` +
-        `To continue at that position anyway, delete the file, and add --from ${saved.position}.`,
+        'If the position is valid here too, as after a recovery or an import, ' +
+        `delete the file, and add --from ${saved.position}.`,
     );
   }
 

@@ -267,6 +267,8 @@ test('a position does not continue in another cluster, unless the user follows t
   await feed(source);
   const { status, stderr } = await feed(target);
   expect([status, stderr]).toEqual([EXIT.usage, expect.stringContaining('another cluster')]);
+  // An import moves the timestamps past those of its export.
+  await target.client.scheduler!.client.advanceTimestamps(await source.client.scheduler!.client.timestamp());
   rmSync(file);
   expect(await feed(target, .../--from \d+/.exec(stderr)![0].split(' '))).toMatchObject({ status: EXIT.pass });
 });
