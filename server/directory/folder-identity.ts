@@ -52,7 +52,8 @@ export function identityOfDirectory(directory: string, known: ClusterFile | unde
 }
 
 /**
- * Checks that the folders belong to a store, closes them to other users, and writes the identity into those that lack it.
+ * Checks that the folders belong to a store, closes them to other users, and writes the identity into those
+ * that lack it.
  * @param store its cluster is `UPGRADED` if `cluster.json` has no identity
  * @returns the identity of the cluster; `UPGRADED` if the folders do not have it either
  * @throws TypeKVError `DiskError` if a folder belongs to another store, or cannot be used

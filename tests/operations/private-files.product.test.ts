@@ -37,10 +37,7 @@ function files(): string[] {
   return paths.filter((path) => fs.statSync(join(home, path)).isFile());
 }
 
-/** Windows has no modes. */
-const withModes = process.platform === 'win32' ? describe.skip : describe;
-
-withModes('with an open umask', () => {
+describe('with an open umask', () => {
   beforeEach(() => {
     umask = process.umask(0o002);
     home = fs.mkdtempSync(join(tmpdir(), 'typekv-private-'));
