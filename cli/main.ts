@@ -1,6 +1,7 @@
 import { type Command, CommanderError } from 'commander';
 
 import { guardOutput } from '#server/store-process/process-output';
+import { ClusterError } from '#server/system/cluster-error';
 import { describeFileError, isFileError } from '#grader/file-error';
 import { UsageError } from '#grader/usage-error';
 import { describeInstallationError } from '#harness/typescript/installation';
@@ -65,7 +66,7 @@ function messageOf({ code, message }: CommanderError, command: Command): string 
 const SOLUTION_ERRORS = new Set(['NotImplemented', 'SolutionError', 'ForbiddenCall']);
 
 function report(error: unknown): ExitCode {
-  if (error instanceof UsageError) return complain(error.message, EXIT.usage);
+  if (error instanceof UsageError || error instanceof ClusterError) return complain(error.message, EXIT.usage);
   const ofInstallation = describeInstallationError(error);
   if (ofInstallation !== undefined) return complain(ofInstallation, EXIT.internalError);
   if (isFileError(error)) return complain(describeFileError(error), EXIT.usage);

@@ -18,6 +18,8 @@ const REASONS: Readonly<Record<string, string>> = {
   EIO: 'the disk failed',
   EACCES: 'permission denied',
   EPERM: 'permission denied',
+  EMFILE: 'this process has too many open files (ulimit -n)',
+  ENFILE: 'this machine has too many open files',
   EROFS: 'the file system is read-only',
   ENOSPC: 'the disk is full',
   EDQUOT: 'the disk quota is used up',

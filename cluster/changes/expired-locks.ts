@@ -4,6 +4,7 @@ import { type TransactionOptions, transactionOptions } from '#cluster/client/tra
 import { EMPTY_BYTES, compareBytes } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
 import { firstUserKeyFrom, lockKey } from '#kit/mvcc/keys';
+import { unavailableAfter } from '#cluster/client/store-connection';
 import { Unavailable } from '#kit/unavailable';
 
 /** The maximum number of locks that one call resolves per region. */
@@ -42,7 +43,7 @@ export class ExpiredLocks {
       context,
       ...fields,
     }));
-    if (reply.kind !== 'answered') throw new Unavailable('a region does not answer kvScanLock');
+    if (reply.kind !== 'answered') throw unavailableAfter(reply, 'a region does not answer kvScanLock');
     if (reply.response.locks.length === LOCKS_MAX) cover('a feed reached its limit of locks');
     if (reply.response.locks.length > 0) await this.resolver.endExpired(reply.response.locks);
     const end = reply.region.endKey;

@@ -5,7 +5,7 @@ import { sampleRegion } from '#cluster/store/testing/sample-region';
 import { bytesOf } from '#kit/bytes';
 
 import { KvClient } from './kv-client';
-import type { CallResult, StoreConnection } from './store-connection';
+import { type CallResult, type StoreConnection, unavailableAfter } from './store-connection';
 import { VirtualClock } from './transactions/testing/virtual-clock';
 
 const BURST = 600;
@@ -24,6 +24,7 @@ class CountingCluster implements StoreConnection {
   /** How long a region takes to answer. */
   delayMs = (_regionId: number): number => 1;
   inFlight = 0;
+  isStopped = false;
 
   constructor(timeoutMs = 10_000) {
     const regions = async (key: Uint8Array) => {
@@ -35,11 +36,13 @@ class CountingCluster implements StoreConnection {
   }
 
   async call<Method extends keyof StoreMethods>(
-    _: number,
+    storeId: number,
     method: Method,
     { context }: StoreMethods[Method]['request'],
     timeoutMs: number,
   ): Promise<CallResult<StoreMethods[Method]['response']>> {
+    const problem = { kind: 'stopped', reason: 'it is stopped', address: `host:${storeId}`, storeId } as const;
+    if (this.isStopped) return { kind: 'refused', problems: [problem] };
     const delayMs = this.delayMs(context!.regionId);
     this.calls.push(method);
     this.inFlightMax = Math.max(this.inFlightMax, ++this.inFlight);
@@ -93,7 +96,7 @@ test.each([100, 350])(
     const results = await cluster.burst(() => cluster.put(LEFT), 2_500);
     const failures = results.filter(({ kind }) => kind !== 'answered');
     expect(new Set(failures.map((failure) => JSON.stringify(failure)))).toEqual(
-      new Set(['{"kind":"refused","isOverloaded":true}']),
+      new Set(['{"kind":"refused","isQueued":true,"isOverloaded":true}']),
     );
     expect(cluster.count('rawPut')).toBe(results.length - failures.length);
   },
@@ -112,4 +115,16 @@ test('requests to a silent region do not delay those to another one', async () =
   for (let i = 0; i < BURST; i++) void cluster.put(LEFT);
   expect(kindsOf(await cluster.burst(() => cluster.put(RIGHT)))).toEqual(['answered']);
   expect(cluster.clock.now() - beganAt).toBeLessThan(100);
+});
+
+test.each([
+  ['three reads', 'get', 3],
+  ['a burst of writes', 'put', BURST],
+] as const)('%s to stopped stores all name these, even from the queue', async (_, method, length) => {
+  const cluster = new CountingCluster();
+  await cluster.clock.run(cluster.put(LEFT));
+  cluster.isStopped = true;
+  const results = await cluster.burst(() => cluster.client[method]({ key: LEFT, value: cluster.value }), length);
+  const messages = results.map((result) => result.kind !== 'answered' && unavailableAfter(result, 'failed').message);
+  expect(new Set(messages)).toEqual(new Set(['failed (the stores at host:1, host:2, host:3: it is stopped)']));
 });

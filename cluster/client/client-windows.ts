@@ -44,7 +44,7 @@ const DECAY = 0.9;
  */
 export const QUEUED_SHARE = 0.75;
 
-/** The reason of a failure after a wait in a queue of the client. */
+/** The reason of a failure after a wait in a queue of the client, while the cluster was answering other requests. */
 export const OVERLOADED =
   'too many requests wait in the client: start fewer at once, or check the cluster. This one was not applied';
 
@@ -98,6 +98,8 @@ export class ClientWindows {
 export class RegionLoad {
   /** The expected duration of an attempt. */
   attemptMs = SLOWNESS_MAX * SLOW_MS;
+  /** When the region has last executed a request. */
+  executedAtMs = -Infinity;
   /** The duration of the fastest answer; `undefined` before the first one. */
   private roundTripMs: number | undefined;
   /** The expected size of the response to a read; `undefined` before the first one. */

@@ -75,7 +75,7 @@ export class FairWindow {
     const release = this.tryAcquire(name, weight());
     if (release !== undefined) return release;
     const lane = this.lanes.get(name)!;
-    if (this.waiters >= this.waitersMax && lane.waiters >= this.waitersMax / this.lanes.size) {
+    if (this.isFull(name)) {
       cover('a full queue of the client refused a caller');
       return undefined;
     }
@@ -89,6 +89,11 @@ export class FairWindow {
       const waiter: Waiter = { weight, resolve, timer, previous: lane.last, next: undefined };
       this.link(lane, waiter);
     });
+  }
+
+  /** Whether so many callers wait that a lane refuses further ones at once. */
+  isFull(name: LaneName): boolean {
+    return this.waiters >= this.waitersMax && (this.waitersIn(name) ?? 0) >= this.waitersMax / this.lanes.size;
   }
 
   /** The number of callers that wait in a lane; `undefined` if the lane is idle. */

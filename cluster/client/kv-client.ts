@@ -85,7 +85,7 @@ export class KvClient {
     ...request: RawRequest<Method>
   ): Promise<RegionReply<RawMethods[Method]['response']>> {
     const reply = await this.call(...request);
-    return reply.kind === 'refused' && reply.isOverloaded !== true ? { kind: 'unknown' } : reply;
+    return reply.kind === 'refused' && reply.isQueued !== true ? { ...reply, kind: 'unknown' } : reply;
   }
 
   private async call<Method extends keyof RawMethods>(

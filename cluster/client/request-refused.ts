@@ -9,6 +9,16 @@ export class ResponseTooLarge extends RequestRefused {}
 /** The store does not support the method, or the computation that the request asks for. */
 export class NotOffered extends RequestRefused {}
 
+/** The store refuses the caller instead of the request: its token, its user, or the cluster that it names. */
+export class CallerRefused extends RequestRefused {
+  readonly isCallerRefused = true;
+}
+
+/** Use this instead of `instanceof`: code that is loaded with a solution has its own copies of the classes. */
+export function isCallerRefused(error: unknown): error is CallerRefused {
+  return (error as Partial<CallerRefused> | undefined)?.isCallerRefused === true;
+}
+
 /** The words by which clients of all later releases recognize the refusal of `SafePointGuard`. Never change them. */
 export const BELOW_SAFE_POINT = 'is below the safe point of garbage collection';
 

@@ -1,22 +1,36 @@
 import type { StoreMethods } from '#cluster/services/store-methods';
 
 import { OVERLOADED } from './client-windows';
+import { type AddressProblem, Unreachable } from './connection-problem';
 
 /** The outcome of a call, as far as the client knows it. */
-export type CallResult<Response> =
-  /** The store answered. */
-  | { readonly kind: 'answered'; readonly response: Response }
-  /**
-   * The request did not take effect and never will. `isRemoved` is set if the store has left the cluster, and
-   * `isOverloaded` if the request got no place in the client's window.
-   */
-  | { readonly kind: 'refused'; readonly isRemoved?: boolean; readonly isOverloaded?: boolean }
-  /** The connection broke, or the call timed out. The request may have taken effect, or may still take effect. */
-  | { readonly kind: 'unknown' };
+export type CallResult<Response> = { readonly kind: 'answered'; readonly response: Response } | CallFailure;
 
-/** Why a call has no response: `OVERLOADED` if the client has not sent it, and otherwise `reason`. */
-export function failureReason(result: CallResult<unknown> | undefined, reason: string): string {
-  return result?.kind === 'refused' && result.isOverloaded === true ? OVERLOADED : reason;
+/** A call without a response. `problems` are its causes, if the connection knows them. */
+export type CallFailure =
+  /**
+   * The request did not take effect and never will. `isRemoved` is set if the store has left the cluster. `isQueued` is
+   * set if the request got no place in the client's window, and `isOverloaded` too if the cluster was answering others.
+   */
+  | {
+      readonly kind: 'refused';
+      readonly problems?: readonly AddressProblem[];
+      readonly isRemoved?: boolean;
+      readonly isQueued?: boolean;
+      readonly isOverloaded?: boolean;
+    }
+  /** The connection broke, or the call timed out. The request may have taken effect, or may still take effect. */
+  | { readonly kind: 'unknown'; readonly problems?: readonly AddressProblem[] };
+
+export const OVERLOAD: CallFailure = { kind: 'refused', isQueued: true, isOverloaded: true };
+
+/** A request has spent its time in a queue of the client, and was never sent. */
+export class QueueTimeout extends Unreachable {}
+
+/** The error for a call without a response. @param silence the message, unless the client itself is overloaded */
+export function unavailableAfter(failure: CallFailure | undefined, silence: string): Unreachable {
+  if (failure?.kind !== 'refused' || failure.isQueued !== true) return new Unreachable(silence, failure?.problems);
+  return failure.isOverloaded === true ? new QueueTimeout(OVERLOADED) : new QueueTimeout(silence, failure.problems);
 }
 
 export function mapResult<From, To>(result: CallResult<From>, map: (response: From) => To): CallResult<To> {

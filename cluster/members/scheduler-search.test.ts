@@ -4,6 +4,7 @@
  */
 import { VirtualClock } from '#cluster/client/transactions/testing/virtual-clock';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
+import { Unreachable } from '#cluster/client/connection-problem';
 import { Unavailable } from '#kit/unavailable';
 import { GetMembersResponse, type RequestHeader } from '#kit/wire/scheduler';
 
@@ -37,7 +38,7 @@ class Cluster {
     const directory = new StoreDirectory(new Map(IDS.map((id) => [id, `host-${id}:1`])));
     const call = async (to: number, method: string, request: object, timeoutMs: number): Promise<object> => {
       if (method === 'allocID') this.hops.push(`${storeId}-${to}`);
-      const timeout = this.clock.sleep(timeoutMs).then(() => Promise.reject(new Unavailable('no answer')));
+      const timeout = this.clock.sleep(timeoutMs).then(() => Promise.reject(silenceOf(to)));
       if (this.broken.includes(`${Math.min(storeId, to)}-${Math.max(storeId, to)}`)) return timeout;
       return Promise.race([timeout, this.clock.sleep(1).then(() => this.answer(to, method, request))]);
     };
@@ -54,6 +55,10 @@ class Cluster {
     const own = { [method]: answer } as unknown as SchedulerCalls;
     return this.stores[storeId - 1]!.search.withForwarding(own)[method as keyof SchedulerCalls](request as never);
   }
+}
+
+function silenceOf(storeId: number): Unreachable {
+  return new Unreachable('no answer', [{ kind: 'silent', reason: 'it is silent', address: `host-${storeId}:1` }]);
 }
 
 /** A cluster whose links have broken after a first call, and whose caller has noticed that. */
@@ -111,4 +116,9 @@ test('an idle store finds a new scheduler on the direct route, although other st
   cluster.scheduler = 5;
   await cluster.refresh();
   expect(await cluster.call()).toEqual(['1-5']);
+});
+
+test('a search that fails names all stores that were silent, not only the last one', async () => {
+  const cluster = Object.assign(new Cluster(), { broken: ['1-2', '1-3', '2-4', '2-5'] });
+  await expect(cluster.call()).rejects.toThrow('the stores at host-2:1, host-3:1: it is silent');
 });

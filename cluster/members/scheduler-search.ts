@@ -1,4 +1,5 @@
 import { RequestRefused } from '#cluster/client/request-refused';
+import { problemsOf, type AddressProblem, Unreachable } from '#cluster/client/connection-problem';
 import { TryTimeout } from '#cluster/client/try-timeout';
 import { cover } from '#cluster/coverage';
 import { methodNames } from '#cluster/services/method-table';
@@ -110,6 +111,8 @@ export class SchedulerSearch {
     const deadline = runtime.now() + this.timeoutMs;
     let lostAttempts = 0;
     let refusals = 0;
+    // The last store that is asked may only say that it is not the scheduler, so the error names the others too.
+    const problems = new Map<number, readonly AddressProblem[]>();
     for (let attempts = 1; ; attempts++) {
       const { route } = this;
       const timeoutMs = this.tryTimeout.next(lostAttempts);
@@ -126,7 +129,8 @@ export class SchedulerSearch {
         // A concurrent call may have chosen another route already.
         if (this.route.storeId === route.storeId && this.route.via === route.via)
           this.route = { storeId: this.after(route.storeId) };
-        if (this.isClosed || runtime.now() >= deadline) throw error;
+        problems.set(route.via ?? route.storeId, problemsOf(error));
+        if (this.isClosed || runtime.now() >= deadline) throw searchError(error, [...problems.values()].flat());
         // Pause only after all stores were tried, because the next store may well be the scheduler.
         if (attempts < directory.ids().length) continue;
         attempts = 0;
@@ -147,6 +151,10 @@ export class SchedulerSearch {
     if (this.hasFailed) this.options.reconnected?.();
     this.hasFailed = false;
   }
+}
+
+function searchError(last: unknown, problems: readonly AddressProblem[]): unknown {
+  return problems.length === 0 ? last : new Unreachable('the scheduler does not answer', problems);
 }
 
 function callsOf(call: (method: keyof SchedulerCalls, request: Request) => Promise<object>): SchedulerCalls {

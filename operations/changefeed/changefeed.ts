@@ -1,15 +1,16 @@
 import type { PositionTooOld } from '#cluster/changes/change-reader';
 import { COPY_ORIGIN, ClusterTarget, clusterName } from '#cluster/changes/cluster-target';
+import type { AddressProblem } from '#cluster/client/connection-problem';
 import { NotOffered, RequestRefused } from '#cluster/client/request-refused';
 import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
 import { EDITION } from '#grader/catalogue/course';
-import { ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
-import { ClusterError } from '#server/system/cluster-error';
-import { type ClusterPlace, reachCluster } from '#server/connect/find-cluster';
+import type { ClusterClient } from '#server/connect/cluster-client';
+import type { ClusterPlace } from '#server/connect/find-cluster';
 import { GaveUp, type Pending } from '#server/system/waiting';
 import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { ByteNotation } from '#operations/byte-notation';
+import { connectCommand } from '#operations/cluster-place';
 import { SEE_STATUS, isSilence } from '#operations/cluster/code-hints';
 import { printError, printErrorUnwrapped } from '#cli/print';
 import { waitUntil } from '#cli/progress/waits';
@@ -20,7 +21,6 @@ import { UsageError } from '#grader/usage-error';
 import { EMPTY_BYTES, concatBytes, toHex } from '#kit/bytes';
 import type { KeyRange } from '#kit/engine';
 import { rangeOfPrefix } from '#kit/store/key-range';
-import { Unavailable } from '#kit/unavailable';
 
 import { copier } from './copier';
 import { type Feed, follow } from './follow';
@@ -43,8 +43,8 @@ export interface ChangefeedFlags extends ClusterPlace {
   readonly solution: string;
 }
 
-/** The timeout for connecting to any store, in milliseconds. */
-const CONNECT_MS = 2_000;
+/** A feed that stalls names the problems of this period, in milliseconds. It covers a request with its retries. */
+const RECENT_MS = 10_000;
 
 const COPY_AGAIN =
   'Begin again with an empty cluster, an export and an import. Read: ' +
@@ -53,19 +53,14 @@ const COPY_AGAIN =
 /** Prints the changes of a cluster, or copies them into another one, until the process is told to stop. */
 export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
   const clients: ClusterClient[] = [];
-  const open = async (place: ClusterPlace, name: string): Promise<ClusterClient> => {
-    const client = new ClusterClient(await find(place, name));
+  const open = async (place: ClusterPlace): Promise<ClusterClient> => {
+    const client = await connectCommand(place);
     clients.push(client);
-    if (await client.connection.reachesAny(CONNECT_MS)) return client;
-    throw new UsageError(
-      `No store of the cluster ${name} can be reached. If it does not run, start it with npx typekv cluster.`,
-    );
+    return client;
   };
   try {
-    const source = await open(flags, flags.address ?? flags.directory);
-    return await (flags.copyTo === undefined
-      ? print(source, flags)
-      : copy(source, await open(placeOf(flags), flags.copyTo), flags));
+    const source = await open(flags);
+    return await (flags.copyTo === undefined ? print(source, flags) : copy(source, await open(placeOf(flags)), flags));
   } catch (error) {
     if (error instanceof GaveUp) {
       printError(error.message);
@@ -94,18 +89,6 @@ export async function changefeed(flags: ChangefeedFlags): Promise<ExitCode> {
   } finally {
     for (const client of clients) client.close();
   }
-}
-
-async function find(place: ClusterPlace, name: string): Promise<ReachableCluster> {
-  try {
-    const cluster = await reachCluster(place);
-    if (cluster !== undefined) return cluster;
-  } catch (error) {
-    throw error instanceof ClusterError || error instanceof Unavailable ? new UsageError(error.message) : error;
-  }
-  throw new UsageError(
-    `There is no cluster in ${name}. Start one with npx typekv cluster, or name its directory with --directory.`,
-  );
 }
 
 /** How to connect to the target of `--copy-to`. It uses the same certificates and token as the source cluster. */
@@ -189,8 +172,10 @@ async function feedOf(source: ClusterClient, { range, from, flags }: FeedOptions
     );
   const { load } = loadModules(folders, ['cluster'], printErrorUnwrapped);
   const { ChangeReader } = load('#cluster/changes/change-reader');
-  const reader = new ChangeReader(source.changes({ range, from, skipsCopies: flags.skipCopies === true }));
-  return { next: () => reader.next(), from, present, until: flags.once === true ? present : undefined };
+  const options = source.changes({ range, from, skipsCopies: flags.skipCopies === true });
+  const reader = new ChangeReader(options);
+  const problems = (): AddressProblem[] => options.requests.problems.since(options.runtime.now() - RECENT_MS);
+  return { next: () => reader.next(), problems, from, present, until: flags.once === true ? present : undefined };
 }
 
 function now({ scheduler }: ClusterClient): Promise<bigint> {

@@ -1,4 +1,5 @@
 import { totalBytes } from '#cluster/changes/change-size';
+import { type AddressProblem, withProblems } from '#cluster/client/connection-problem';
 import { isOutputUseful } from '#server/store-process/process-output';
 import { type Pending, Wait } from '#server/system/waiting';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
@@ -9,6 +10,8 @@ import { Unavailable } from '#kit/unavailable';
 
 export interface Feed {
   next(): Promise<ResolvedChanges>;
+  /** The recent problems of the stores. */
+  problems(): readonly AddressProblem[];
   readonly from: bigint;
   /** The cluster's timestamp when the feed began. */
   readonly present: bigint;
@@ -25,10 +28,10 @@ const BUSY_BYTES = 256 * 1024;
 /** Takes the changes of a feed. If it cannot take them now, it says for what it waits, and gets them again. */
 export type ChangeSink = (found: ResolvedChanges) => Promise<Pending | void>;
 
-const STALLED: Pending = {
-  what: 'the next changes',
-  reason: 'a region does not answer, or a transaction has not ended',
-};
+function stalled(feed: Feed): Pending {
+  const reason = withProblems('a region does not answer, or a transaction has not ended', feed.problems());
+  return { what: 'the next changes', reason };
+}
 
 /**
  * Gives the changes of a feed to `take`, until it ends or the process is told to stop.
@@ -48,7 +51,7 @@ export async function follow(feed: Feed, take: ChangeSink): Promise<ExitCode> {
   let refused: ResolvedChanges | undefined;
   while (!isStopped && isOutputUseful()) {
     const found: ResolvedChanges | undefined = refused ?? (await nextOf(feed));
-    const pending: Pending | void = found === undefined ? STALLED : await take(found);
+    const pending: Pending | void = found === undefined ? stalled(feed) : await take(found);
     refused = pending === undefined ? undefined : found;
     const isBehind = pending === undefined && progress.isCatchingUp(found!);
     if (pending !== undefined) progress.waits(pending);
@@ -91,7 +94,7 @@ class Progress {
   }
 
   reached(resolved: bigint): void {
-    if (resolved <= this.resolved) return this.waits(STALLED);
+    if (resolved <= this.resolved) return this.waits(stalled(this.feed));
     if (this.wait?.hasSpoken) printError('The feed continues.');
     this.resolved = resolved;
     this.wait = undefined;

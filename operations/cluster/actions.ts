@@ -1,5 +1,9 @@
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
+import { problemsOf } from '#cluster/client/connection-problem';
+import { Unavailable } from '#kit/unavailable';
+import { reachCluster } from '#server/connect/find-cluster';
+import { readClusterFile } from '#server/directory/cluster-file';
 import { ClusterError } from '#server/system/cluster-error';
 import { readControlFile } from '#server/directory/control-file';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
@@ -47,7 +51,7 @@ export const ACTIONS: Readonly<Record<string, ClusterAction>> = {
   },
 };
 
-/** How long a failed action waits for a silent supervisor once more, in milliseconds. */
+/** How long an action waits for an answer that it needs only for advice, in milliseconds. */
 const ADVICE_MS = 2_000;
 
 /** Runs an action. If the cluster refuses it, prints the reason and returns exit code 1. */
@@ -73,7 +77,23 @@ async function status(flags: ActionFlags): Promise<ExitCode> {
   const found = await askCluster<ClusterStatus>(flags, 'GET', '/status');
   if (flags.json === true) print(JSON.stringify(found, undefined, 2));
   else for (const line of describeStatus({ ...found, directory: flags.directory })) print(line);
+  const problem = await credentialsProblem(flags);
+  if (problem !== undefined) printError(`Warning: clients that use ${flags.directory} cannot connect: ${problem}.`);
   return EXIT.pass;
+}
+
+/** The stores have read their credentials at their start. Clients read the files now, and may find other contents. */
+async function credentialsProblem({ directory }: ActionFlags): Promise<string | undefined> {
+  try {
+    if (readClusterFile(directory)?.network?.security === undefined) return undefined;
+    (await reachCluster({ directory }, ADVICE_MS)).close();
+    return undefined;
+  } catch (error) {
+    if (error instanceof ClusterError) return error.message;
+    if (!(error instanceof Unavailable)) throw error;
+    // The status itself shows the stores that are stopped or silent.
+    return problemsOf(error).some(({ kind }) => kind === 'tls' || kind === 'access') ? error.message : undefined;
+  }
 }
 
 async function stop(flags: ActionFlags): Promise<ExitCode> {

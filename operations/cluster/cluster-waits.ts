@@ -2,7 +2,8 @@
 import { quantity } from '#kit/quantity';
 import { securityOf } from '#server/directory/network-record';
 import { readClusterFile } from '#server/directory/cluster-file';
-import { connectionProblem } from '#server/grpc/connection-problem';
+import { HealthService } from '#cluster/services/gen/health';
+import { askStore } from '#server/grpc/client/ask-store';
 import {
   type ClusterStatus,
   isComplete,
@@ -105,7 +106,10 @@ async function silentStores({ directory, stores }: ClusterStatus, except?: numbe
     if (heardBy !== undefined) return `store ${id} runs, but cannot be reached from this machine at ${address}`;
     if (process !== null) return `store ${id} does not answer (process ${process})`;
     if (record === undefined || record.addresses.has(id)) return `store ${id} does not run`;
-    return `store ${id} at ${address}: ${(await connectionProblem(address!, securityOf(record))) ?? 'no answer'}`;
+    const asked = await askStore({ address: address!, security: securityOf(record) }, HealthService.check, {
+      service: '',
+    });
+    return `store ${id} at ${address}: ${'error' in asked ? asked.error.reason : 'no answer'}`;
   });
   return (await Promise.all(causes)).join('; ');
 }

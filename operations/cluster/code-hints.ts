@@ -4,7 +4,7 @@ import { hasReferenceOf } from '#grader/edition';
 import { shellCommand } from '#grader/shell-command';
 import { Unavailable } from '#kit/unavailable';
 import { readClusterFile } from '#server/directory/cluster-file';
-import { readControlFile } from '#server/directory/control-file';
+import { hasControlFile } from '#server/directory/control-file';
 import type { ClusterPlace } from '#server/connect/find-cluster';
 import { ClusterError } from '#server/system/cluster-error';
 
@@ -55,7 +55,7 @@ export function isSilence(error: Error): boolean {
 
 /** The hint for a client that reaches no store. A store in an endless loop accepts no connection. */
 export function unreachableHint(place: ClusterPlace): string[] {
-  return place.address === undefined && readControlFile(place.directory) !== undefined ? clientHint(place) : [];
+  return place.address === undefined && hasControlFile(place.directory) ? clientHint(place) : [];
 }
 
 /** The hint for a client that gets no answer. Only the directory of a cluster says which code it runs. */

@@ -2,21 +2,16 @@ import { isatty } from 'node:tty';
 
 import { type Command, Option } from 'commander';
 
+import { Unreachable } from '#cluster/client/connection-problem';
 import { RequestRefused } from '#cluster/client/request-refused';
-import { connectionProblem } from '#server/grpc/connection-problem';
-import type { CallFailure } from '#server/grpc/client/grpc-connection';
-import { ClusterError } from '#server/system/cluster-error';
-import { type CallTimes, ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
-import { type ClusterPlace, reachCluster } from '#server/connect/find-cluster';
-import { allAddresses, securityOf } from '#server/directory/network-record';
+import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
+import { type ClusterPlace, NotRunning } from '#server/connect/find-cluster';
 import { wrap } from '#harness/report/text/wrap';
-import { Unavailable } from '#kit/unavailable';
 import { UsageError } from '#grader/usage-error';
 import type { Action } from '#cli/commands';
-import { unreachableHint } from '#operations/cluster/code-hints';
-import { EXIT, type ExitCode } from '#cli/exit-codes';
+import type { ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
-import { PLACE_RULES, addPlaceOptions } from '#operations/cluster-place';
+import { PLACE_RULES, addPlaceOptions, connectCommand } from '#operations/cluster-place';
 import { DATA_OPERATIONS, type DataOperation, type OperationSyntax } from '#operations/kv/data-operations';
 import type { KvFlags } from '#operations/kv/flags';
 import { complain, runRawCommand } from '#operations/kv/raw-operations';
@@ -166,9 +161,23 @@ async function kv(words: readonly string[], flags: KvFlags): Promise<ExitCode> {
   // Most operations end sooner than the thread of the status line would start. The line must not disturb typing.
   if (operation.readsInputAt !== rest.length || !isatty(0))
     setTimeout(() => showRunning(`kv ${name}`), QUICK_MS).unref();
-  return withClient(flags, await clusterOf(flags), (cluster) =>
-    operation.run(cluster, rest, flags, timesOf(operation, flags)),
-  );
+  const times = timesOf(operation, flags);
+  let cluster: ClusterClient | undefined;
+  try {
+    cluster = await connectCommand(flags, times.timeoutMs);
+    return await operation.run(cluster, rest, flags, times);
+  } catch (error) {
+    if (error instanceof RequestRefused) return complain(`Refused, and nothing was changed: ${error.message}.`);
+    if (error instanceof UsageError && isFailedRequest(error.cause)) return complain(error.message);
+    throw error;
+  } finally {
+    cluster?.close();
+  }
+}
+
+/** A cluster that cannot be reached fails the request. A missing cluster or file is a mistake of the command line. */
+function isFailedRequest(cause: unknown): boolean {
+  return cause instanceof NotRunning ? !cause.isMissing : cause instanceof Unreachable;
 }
 
 /**
@@ -192,55 +201,4 @@ function usage(): string {
     wrap(help, 55).map((line, i) => `  ${(i === 0 ? `${name} ${words}` : '').padEnd(22)} ${line}`),
   );
   return `Usage: npx typekv kv OPERATION\n${lines.join('\n')}\nOptions: npx typekv kv --help`;
-}
-
-async function clusterOf(flags: KvFlags): Promise<ReachableCluster> {
-  const { directory } = flags;
-  try {
-    const cluster = await reachCluster(flags);
-    if (cluster !== undefined) return cluster;
-  } catch (error) {
-    throw error instanceof ClusterError || error instanceof Unavailable ? new UsageError(error.message) : error;
-  }
-  throw new UsageError(
-    `There is no cluster in ${directory}. Start one with npx typekv cluster, or name its directory with --directory.`,
-  );
-}
-
-/** The timeout for connecting to any store, in milliseconds. */
-const CONNECT_MS = 2_000;
-
-async function withClient(
-  place: ClusterPlace,
-  cluster: ReachableCluster,
-  act: (client: ClusterClient) => Promise<ExitCode>,
-): Promise<ExitCode> {
-  const failures = new Map<number, CallFailure>();
-  const client = new ClusterClient(cluster, (failure) => failures.set(failure.storeId, failure));
-  try {
-    if (!(await client.connection.reachesAny(CONNECT_MS))) {
-      const code = complain(
-        `No store can be reached at ${[...allAddresses(cluster).values()].join(', ')}. ` +
-          'If the cluster does not run, start it with npx typekv cluster.',
-      );
-      for (const line of unreachableHint(place)) complain(line);
-      const security = securityOf(cluster);
-      if (security !== undefined)
-        for (const [storeId, address] of allAddresses(cluster))
-          complain(
-            `  store ${storeId} at ${address}: ${(await connectionProblem(address, security)) ?? 'connection failed'}`,
-          );
-      return code;
-    }
-    const code = await act(client);
-    if (code !== EXIT.pass)
-      for (const { storeId, address, reason } of failures.values())
-        complain(`  store ${storeId} at ${address}: ${reason}`);
-    return code;
-  } catch (error) {
-    if (error instanceof RequestRefused) return complain(`Refused, and nothing was changed: ${error.message}.`);
-    throw error;
-  } finally {
-    client.close();
-  }
 }

@@ -5,6 +5,7 @@ import { ByteNotation } from '#operations/byte-notation';
 import { clientHint, isSilence } from '#operations/cluster/code-hints';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
+import { problemsOf, withProblems } from '#cluster/client/connection-problem';
 import { NoTransactions, NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
 import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
 import { UsageError } from '#grader/usage-error';
@@ -116,7 +117,8 @@ async function explained(flags: KvFlags, work: () => Promise<ExitCode>): Promise
     if (error instanceof OutcomeUnknown)
       return complainOfSilence(
         flags,
-        `It is not known whether the transaction was committed. Read its keys before you try again.`,
+        `${withProblems('It is not known whether the transaction was committed', problemsOf(error))}. ` +
+          'Read its keys before you try again.',
       );
     if (error instanceof NoTransactions)
       return complain(`${error.message}. Use the operations put, get, delete and scan.`);

@@ -1,4 +1,5 @@
 /** Runs an operation of `DATA_OPERATIONS` on raw data, as a command of its own: `npx typekv kv get greeting`. */
+import { problemsOf, withProblems } from '#cluster/client/connection-problem';
 import { OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
 import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
 import type { ClusterPlace } from '#server/connect/find-cluster';
@@ -47,12 +48,13 @@ export async function runRawCommand(
     if (error instanceof OutcomeUnknown)
       return complainOfSilence(
         flags,
-        `${name} ended without an answer: a store received it, and it is not known whether it was applied. ` +
+        withProblems(`${name} ended without an answer`, problemsOf(error)) +
+          ': a store received it, and it is not known whether it was applied. ' +
           'It may be applied later. Read the key with get before you try again.',
       );
     if (!(error instanceof Unavailable)) throw error;
-    const reason = isWrite ? 'no store accepted it in time. It was not applied' : 'no answer in time';
-    return complainOfSilence(flags, `${name} failed: ${reason}. ${SEE_STATUS}`);
+    const reason = withProblems(isWrite ? 'no store accepted it in time' : 'no answer in time', problemsOf(error));
+    return complainOfSilence(flags, `${name} failed: ${reason}. ${isWrite ? 'It was not applied. ' : ''}${SEE_STATUS}`);
   }
 }
 

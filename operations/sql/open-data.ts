@@ -1,20 +1,16 @@
 import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import type { Security } from '#server/grpc/security';
-import { ClusterClient, type ReachableCluster } from '#server/connect/cluster-client';
-import { ClusterError } from '#server/system/cluster-error';
-import { reachCluster } from '#server/connect/find-cluster';
-import { securityOf } from '#server/directory/network-record';
+import type { ClusterClient } from '#server/connect/cluster-client';
+import { NotRunning } from '#server/connect/find-cluster';
 import type { ProcessRuntime } from '#server/system/process-runtime';
 import { SQL_CLIENT_OPTIONS } from '#cluster/profiles';
 import { PROJECT_ROOT } from '#grader/root';
-import { startHint, unreachableHint } from '#operations/cluster/code-hints';
-import { printError } from '#cli/print';
+import { connectCommand } from '#operations/cluster-place';
 import { findParts } from '#operations/solution-code';
 import { UsageError } from '#grader/usage-error';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { EMPTY_BYTES } from '#kit/bytes';
-import { Unavailable } from '#kit/unavailable';
 import { collectMemory, memoryOptions } from '#sql/memory/memory-options';
 
 import type { ProtectionFlags } from './protection';
@@ -44,43 +40,21 @@ export interface SqlData {
   close(): void;
 }
 
-/** The timeout for connecting to any store, in milliseconds. */
-const CONNECT_MS = 2_000;
+const MEMORY_HINT = 'To try SQL without a cluster, and lose the data when the server stops, use --memory.';
 
-/** Connects to the running cluster. @throws UsageError if none runs */
-export async function openCluster(flags: SqlFlags): Promise<SqlData> {
-  const place = flags.address ?? flags.directory;
-  const cluster = await find(flags);
-  const client = cluster && new ClusterClient(cluster);
-  const isReached = await client?.connection.reachesAny(CONNECT_MS).catch((error: Error) => {
-    client.close();
-    throw new UsageError(`The cluster ${place} does not answer: ${error.message}.`);
-  });
-  if (client !== undefined && isReached === true) {
-    const security = securityOf(cluster!);
-    return {
-      client: transactionsOf(client),
-      description: `the data are in the cluster ${place}`,
-      ...(security && { security }),
-      close: () => client.close(),
-    };
-  }
-  client?.close();
-  for (const line of unreachableHint(flags)) printError(line);
-  throw new UsageError(
-    `No cluster runs in ${place}. ${startHint(flags.directory)}\n` +
-      'To try SQL without a cluster, and lose the data when the server stops, use --memory.',
-  );
-}
-
-async function find(flags: SqlFlags): Promise<ReachableCluster | undefined> {
+/** Connects to the running cluster. @throws UsageError if that fails */
+export async function openCluster({ directory, address, ca, tokenFile }: SqlFlags): Promise<SqlData> {
   // The certificate and its key are for SQL clients. Connecting to the cluster needs only the CA and the token.
-  const { directory, address, ca, tokenFile } = flags;
-  try {
-    return await reachCluster({ directory, address, ca, tokenFile });
-  } catch (error) {
-    throw error instanceof ClusterError || error instanceof Unavailable ? new UsageError(error.message) : error;
-  }
+  const client = await connectCommand({ directory, address, ca, tokenFile }).catch((error: Error) => {
+    throw error.cause instanceof NotRunning ? new UsageError(`${error.message}\n${MEMORY_HINT}`) : error;
+  });
+  const { security } = client;
+  return {
+    client: transactionsOf(client),
+    description: `the data are in the cluster ${address ?? directory}`,
+    ...(security && { security }),
+    close: () => client.close(),
+  };
 }
 
 function transactionsOf(client: ClusterClient): TransactionClient {

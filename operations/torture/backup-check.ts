@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 
 import { ClusterClient } from '#server/connect/cluster-client';
-import { reachCluster } from '#server/connect/find-cluster';
+import { findCluster } from '#server/connect/find-cluster';
 
 import type { Findings } from './findings';
 import type { Load } from './load';
@@ -36,7 +36,7 @@ const NAME = 'the restored cluster';
 const TIMEOUT = ['--timeout', 60];
 
 export async function connectTo(directory: string): Promise<ClusterClient> {
-  return new ClusterClient((await reachCluster({ directory }))!);
+  return new ClusterClient((await findCluster({ directory }))!);
 }
 
 /** Exports the data under load, imports them into a new cluster, and compares that with the original. */

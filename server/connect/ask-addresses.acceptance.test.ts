@@ -16,7 +16,7 @@ import { startStoreServer } from '#server/grpc/serve/serve';
 import { askAddresses } from './ask-addresses';
 import { ClusterClient } from './cluster-client';
 import { connect } from './connect';
-import { reachCluster } from './find-cluster';
+import { findCluster } from './find-cluster';
 
 const [A, B] = ['a'.repeat(16), 'b'.repeat(16)];
 /** It is too large for the stream, so it is a unary call, and the store names its cluster only in the response. */
@@ -57,11 +57,15 @@ async function serve(identity: string | undefined, options: StoreOptions = {}) {
 }
 
 /** An address that is silent until `open` is called, and then leads to `target`. */
-async function paused(target: string): Promise<{ address: string; open: () => void }> {
+async function paused(target: string): Promise<{ address: string; open: () => void; retried: Promise<void> }> {
   const sockets: Socket[] = [];
   let open!: () => void;
   const opened = new Promise<void>((resolve) => (open = resolve));
+  let retry!: () => void;
+  const retried = new Promise<void>((resolve) => (retry = resolve));
   const server = createServer((socket) => {
+    // The first attempt of `connect` makes two connections.
+    if (sockets.length === 2) retry();
     sockets.push(socket.on('error', () => undefined));
     void opened.then(() => {
       const other = connectSocket(parseListenAddress(target)).on('error', () => undefined);
@@ -71,7 +75,7 @@ async function paused(target: string): Promise<{ address: string; open: () => vo
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   cleanups.push(() => server.close() && sockets.forEach((socket) => socket.destroy()));
-  return { address: `127.0.0.1:${(server.address() as AddressInfo).port}`, open };
+  return { address: `127.0.0.1:${(server.address() as AddressInfo).port}`, open, retried };
 }
 
 test.each([
@@ -102,7 +106,7 @@ test.each([
 test('an address of another cluster that answers late is never used, even if no other store is left', async () => {
   const own = await serve(A);
   const late = await paused((await serve(B)).address);
-  const cluster = (await reachCluster({ directory: '', address: `${late.address},${own.address}` }))!;
+  const cluster = (await findCluster({ directory: '', address: `${late.address},${own.address}` }))!;
   expect([cluster.identity, cluster.addresses]).toEqual([A, new Map([[1, own.address]])]);
   late.open();
   expect(await cluster.seeds!()).toEqual(cluster.addresses);
@@ -115,7 +119,7 @@ test.each([
   ['a server without an identity', undefined],
 ])('%s that takes over the address gets no write', async (_, identity) => {
   const own = await serve(A);
-  const client = new ClusterClient((await reachCluster({ directory: '', address: own.address }))!);
+  const client = new ClusterClient((await findCluster({ directory: '', address: own.address }))!);
   cleanups.push(() => client.close());
   const put = () => client.connection.call(1, 'rawPut', PUT, 10_000).catch((error: Error) => error);
   await put();
@@ -125,4 +129,27 @@ test.each([
   while (!(result instanceof Error)) result = await new Promise((resolve) => setTimeout(resolve, 20)).then(put);
   await other.stop();
   expect([result.message, written]).toEqual([expect.stringContaining('wrong store'), [A]]);
+});
+
+test('connect outlasts an attempt that gets no answer, and tries a stopped address again meanwhile', async () => {
+  const stopped = await serve(A);
+  await stopped.stop();
+  const silent = await paused(stopped.address);
+  const connecting = connect({ address: `${silent.address},${stopped.address}`, timeoutMs: 3_600_000 });
+  await silent.retried;
+  await serve(A, { listen: stopped.address });
+  await expect(connecting.then((db) => db.close())).resolves.toBeUndefined();
+});
+
+test('at its timeout, connect names the cause at each address', async () => {
+  const stopped = await serve(A);
+  await stopped.stop();
+  const silent = await paused(stopped.address);
+  await expect(connect({ address: `${silent.address},${stopped.address}`, timeoutMs: 500 })).rejects.toThrow(
+    `(the store at ${silent.address}: no answer in time; the store at ${stopped.address}: nothing listens there)`,
+  );
+});
+
+test.each([0, -1, NaN])('connect refuses the timeout %d', async (timeoutMs) => {
+  await expect(connect({ directory: 'none', timeoutMs })).rejects.toMatchObject({ code: 'InvalidArgument' });
 });

@@ -1,17 +1,21 @@
+import { setMaxListeners } from 'node:events';
+
+import { type AddressProblem, type ConnectionProblem, Unreachable } from '#cluster/client/connection-problem';
 import { canBeSameCluster, ClusterIdentity, isIdentity, UPGRADED } from '#cluster/cluster-identity';
 import { HealthService } from '#cluster/services/gen/health';
 import { Unavailable } from '#kit/unavailable';
 import { GetMembersRequest, type GetMembersResponse } from '#kit/wire/scheduler';
 import type { StoreAddresses } from '#server/directory/cluster-record';
-import { askStore } from '#server/grpc/client/ask-store';
+import { withTimeout } from '#server/grpc/channel/deadline';
+import { ASK_TIMEOUT_MS, askStore } from '#server/grpc/client/ask-store';
+import { reachAny } from '#server/grpc/client/reach-any';
 import { SCHEDULER_SERVICE } from '#server/grpc/scheduler-service';
 import type { Security } from '#server/grpc/security';
 
-/** The timeout for connecting to an address, and for its answer, in milliseconds. */
-const TIMEOUT_MS = 2_000;
-
 /** How long the other addresses may take after the first one has named the stores, in milliseconds. */
 const GRACE_MS = 1_000;
+
+export const NO_STORE = 'no store can be reached';
 
 /** The result of the question to one address. */
 interface AddressAnswer {
@@ -20,8 +24,17 @@ interface AddressAnswer {
   readonly identity: string | undefined;
   /** Empty if there is a problem. */
   readonly stores: StoreAddresses;
-  readonly problem?: string;
+  readonly problem?: ConnectionProblem;
 }
+
+export interface AskOptions {
+  /** How long addresses with a temporary problem are asked again, in milliseconds. Default: `ASK_TIMEOUT_MS`. */
+  readonly timeoutMs?: number;
+  /** Ends the questions early. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const STARTING: ConnectionProblem = { kind: 'interrupted', reason: 'it does not know the scheduler yet' };
 
 /**
  * Asks the given stores, all at once, for the addresses of the stores that they know. An address that answers too late
@@ -29,16 +42,15 @@ interface AddressAnswer {
  *
  * @param places see `splitAddresses`
  * @param cluster learns the identity of the stores. If it knows one already, stores of other clusters are left out
- * @param signal ends the questions early
- * @throws Unavailable if no store answers, or if the stores belong to different clusters; the message names them
+ * @throws Unreachable if no store answers; Unavailable if the stores belong to different clusters
  */
 export async function askAddresses(
   places: string,
   security: Security | undefined,
   cluster: ClusterIdentity,
-  signal?: AbortSignal,
+  options: AskOptions = {},
 ): Promise<StoreAddresses> {
-  const answers = await collectAnswers(splitAddresses(places), security, cluster.current, signal);
+  const { answers, problems } = await collectAnswers(splitAddresses(places), security, cluster.current, options);
   const answered = answers.filter(({ identity }) => identity !== undefined);
   if (answered.some((left) => answered.some((right) => disagree(left, right))))
     throw new Unavailable(
@@ -46,7 +58,7 @@ export async function askAddresses(
         'Name only stores of one cluster',
     );
   const found = answers.find(({ stores }) => stores.size > 0);
-  if (found === undefined) throw new Unavailable(answers.map(({ problem }) => problem).join('\n'));
+  if (found === undefined) throw new Unreachable(NO_STORE, problems);
   for (const { identity } of answered) {
     // A concurrent search may have found the identity meanwhile.
     const problem = cluster.answered(identity!);
@@ -65,25 +77,30 @@ async function collectAnswers(
   addresses: readonly string[],
   security: Security | undefined,
   wanted: string | undefined,
-  signal: AbortSignal | undefined,
-): Promise<AddressAnswer[]> {
+  { timeoutMs = ASK_TIMEOUT_MS, signal }: AskOptions,
+): Promise<{ answers: AddressAnswer[]; problems: AddressProblem[] | undefined }> {
   const answers = new Map<string, AddressAnswer>();
+  const asking = new Map<string, Promise<unknown>>();
   const abort = new AbortController();
+  // Each question listens, and Node warns of more than ten listeners.
+  setMaxListeners(0, abort.signal);
   const stop = (): void => abort.abort();
   signal?.addEventListener('abort', stop);
-  let timer: NodeJS.Timeout | undefined;
-  await new Promise<unknown>((resolve) => {
-    const asking = addresses.map(async (address) => {
-      const answer = await ask(address, security, new ClusterIdentity(wanted), abort.signal);
-      answers.set(address, answer);
-      if (answer.stores.size > 0) timer ??= setTimeout(resolve, isIdentity(wanted) ? 0 : GRACE_MS);
-    });
-    void Promise.all(asking).then(resolve);
-  });
-  clearTimeout(timer);
+  const attempt = async (address: string): Promise<ConnectionProblem | undefined> => {
+    const answer = ask(address, security, new ClusterIdentity(wanted), timeoutMs, abort.signal);
+    asking.set(
+      address,
+      answer.then((found) => answers.set(address, found)),
+    );
+    return (await answer).problem;
+  };
+  const candidates = addresses.map((address) => ({ address, attempt: () => attempt(address) }));
+  const problems = await reachAny(candidates, timeoutMs, signal);
+  if (problems === undefined && !isIdentity(wanted))
+    await withTimeout<unknown>(Promise.all(asking.values()), Math.min(GRACE_MS, timeoutMs / 2), undefined);
   signal?.removeEventListener('abort', stop);
   stop();
-  return addresses.flatMap((address) => answers.get(address) ?? []);
+  return { answers: addresses.flatMap((address) => answers.get(address) ?? []), problems };
 }
 
 /** Never rejects. */
@@ -91,26 +108,25 @@ async function ask(
   address: string,
   security: Security | undefined,
   cluster: ClusterIdentity,
+  timeoutMs: number,
   signal: AbortSignal,
 ): Promise<AddressAnswer> {
   const isNew = cluster.current === undefined;
-  const [method, request] = [SCHEDULER_SERVICE['getMembers']!, GetMembersRequest.create()];
-  const [members] = await Promise.allSettled([
-    askStore(address, security, method, request, { cluster }, TIMEOUT_MS, signal),
+  const target = { address, security, wanted: { cluster } };
+  const [members] = await Promise.all([
+    askStore(target, SCHEDULER_SERVICE['getMembers']!, GetMembersRequest.create(), timeoutMs, signal),
     // A store without a scheduler refuses the first call without naming its cluster, but it answers this one.
-    isNew && askStore(address, security, HealthService.check, { service: '' }, { cluster }, TIMEOUT_MS, signal),
+    isNew && askStore(target, HealthService.check, { service: '' }, timeoutMs, signal),
   ]);
-  if (members.status === 'rejected') {
-    const problem = (members.reason as Error).message;
-    return { address, identity: isNew ? cluster.current : undefined, stores: new Map(), problem };
-  }
-  const { knownStores } = members.value as GetMembersResponse;
+  if ('error' in members)
+    return { address, identity: isNew ? cluster.current : undefined, stores: new Map(), problem: members.error };
+  const { knownStores } = members.response as GetMembersResponse;
   const known = (knownStores?.stores ?? []).filter((store) => store.address !== '');
   return {
     address,
     identity: cluster.current,
     stores: new Map(known.map((store) => [store.id, store.address])),
-    ...(known.length === 0 && { problem: `the store at ${address} does not know the scheduler yet` }),
+    ...(known.length === 0 && { problem: STARTING }),
   };
 }
 

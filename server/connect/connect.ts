@@ -8,10 +8,11 @@
  * await db.close();
  * ```
  */
-import { ClusterClient } from './cluster-client';
-import { placeInEnvironment, reachCluster } from './find-cluster';
+import { NotRunning, placeInEnvironment, reachCluster } from './find-cluster';
 import { textOf as decodeUtf8 } from '#kit/bytes';
+import { TypeKVError } from '#kit/errors';
 import { Unavailable } from '#kit/unavailable';
+import { ClusterError } from '#server/system/cluster-error';
 
 import { Database } from './database';
 
@@ -35,17 +36,19 @@ export interface ConnectOptions {
   readonly ca?: string;
   /** The file with the cluster's token. Default: the environment variable `TYPEKV_TOKEN_FILE`. */
   readonly tokenFile?: string;
-  /** The maximum time of a read, a write or a transaction with all its retries, in milliseconds. Default 30,000. */
+  /**
+   * The maximum time of `connect`, and of a read, a write or a transaction with all its retries, in milliseconds.
+   * Default 30,000.
+   */
   readonly timeoutMs?: number;
 }
 
-/** How long `connect` tries to reach a store before it fails, in milliseconds. */
-const CONNECT_MS = 2_000;
-
 /**
- * Connects to a running cluster.
- * @throws Unavailable if there is none, if another cluster answers at its addresses, or if the addresses belong to
- *   different clusters
+ * Connects to a running cluster. It waits up to `timeoutMs` for stores that do not answer, and fails at once if waiting
+ * cannot help.
+ * @throws Unavailable if it cannot connect. The message names the cause, such as a stopped cluster, a certificate, the
+ *   token, a file that cannot be read, or too many open files
+ * @throws TypeKVError `InvalidArgument` if `timeoutMs` is not a positive number
  */
 export async function connect(options: ConnectOptions = {}): Promise<Database> {
   const environment = placeInEnvironment();
@@ -57,20 +60,15 @@ export async function connect(options: ConnectOptions = {}): Promise<Database> {
   } = options;
   // An explicit directory takes precedence over an address in the environment.
   const { address = options.directory === undefined ? environment.address : undefined } = options;
-  const cluster = await reachCluster({ directory, address, ca, tokenFile });
-  if (cluster === undefined)
-    throw new Unavailable(`there is no cluster in ${directory}: start one with npx typekv cluster`);
-  const client = new ClusterClient(cluster);
-  const isReached = await client.connection.reachesAny(CONNECT_MS).catch((error: Error) => {
-    client.close();
-    throw new Unavailable(error.message);
-  });
-  if (isReached) return new Database(client, timeoutMs);
-  client.close();
-  throw new Unavailable(
-    `the cluster ${address === undefined ? `in ${directory}` : `at ${address}`} does not run: ` +
-      'start it with npx typekv cluster',
-  );
+  if (!(timeoutMs > 0))
+    throw new TypeKVError('InvalidArgument', `timeoutMs must be a positive number of milliseconds, not ${timeoutMs}`);
+  try {
+    return new Database(await reachCluster({ directory, address, ca, tokenFile }, timeoutMs), timeoutMs);
+  } catch (error) {
+    if (error instanceof NotRunning)
+      throw new Unavailable(`${error.message}: start ${error.isMissing ? 'one' : 'it'} with npx typekv cluster`);
+    throw error instanceof ClusterError ? new Unavailable(error.message, { cause: error }) : error;
+  }
 }
 
 /** Decodes UTF-8 bytes. Passes `undefined` through, so it can be called with the result of `get`. */

@@ -1,5 +1,8 @@
-import { askAddresses } from './ask-addresses';
-import type { ReachableCluster } from './cluster-client';
+import { type AddressProblem, problemsOf, Unreachable } from '#cluster/client/connection-problem';
+import { Unavailable } from '#kit/unavailable';
+import { Deadline } from '#server/grpc/channel/deadline';
+import { type AskOptions, askAddresses, NO_STORE } from './ask-addresses';
+import { ClusterClient, type ReachableCluster } from './cluster-client';
 import { ClusterError } from '#server/system/cluster-error';
 import { readClusterFile } from '#server/directory/cluster-file';
 import type { StoreAddresses } from '#server/directory/cluster-record';
@@ -21,30 +24,72 @@ export interface ClusterPlace {
   readonly tokenFile?: string | undefined;
 }
 
+/** Nothing listens at any address of the cluster, or the directory has no cluster. The caller adds the advice. */
+export class NotRunning extends Unavailable {
+  constructor(
+    message: string,
+    readonly isMissing = false,
+  ) {
+    super(message);
+  }
+}
+
+/**
+ * Finds a cluster, and waits until one of its stores accepts this client. A problem that waiting cannot solve is
+ * reported at once. This is how programs and all commands connect.
+ *
+ * @param timeoutMs a pause of this process does not count
+ * @throws NotRunning
+ * @throws ClusterError if a file is missing or invalid
+ * @throws Unavailable for any other cause. It is `Unreachable`, unless the addresses belong to different clusters
+ */
+export async function reachCluster(place: ClusterPlace, timeoutMs: number): Promise<ClusterClient> {
+  const { directory, address } = place;
+  const deadline = new Deadline(timeoutMs);
+  try {
+    const cluster = await findCluster(place, timeoutMs).catch((error: unknown) => {
+      throw allStopped(problemsOf(error))
+        ? new NotRunning(`nothing listens at ${address}, so the address is wrong, or the cluster does not run`)
+        : error;
+    });
+    if (cluster === undefined) throw new NotRunning(`there is no cluster in ${directory}`, true);
+    const client = new ClusterClient(cluster);
+    const problems = await client.connection.reach(deadline.leftMs);
+    if (problems === undefined) return client;
+    client.close();
+    if (address === undefined && allStopped(problems)) throw new NotRunning(`the cluster in ${directory} does not run`);
+    throw new Unreachable(NO_STORE, problems);
+  } finally {
+    deadline.cancel();
+  }
+}
+
+function allStopped(problems: readonly AddressProblem[]): boolean {
+  return problems.length > 0 && problems.every(({ kind }) => kind === 'stopped');
+}
+
 /**
  * Finds a cluster by its address or its directory.
  * @returns `undefined` if there is no cluster in the directory
  * @throws ClusterError if a file is missing or invalid
  * @throws Unavailable if no store answers at the addresses, or if they belong to different clusters
  */
-export async function reachCluster({
-  directory,
-  address,
-  ca,
-  tokenFile,
-}: ClusterPlace): Promise<ReachableCluster | undefined> {
+export async function findCluster(
+  { directory, address, ca, tokenFile }: ClusterPlace,
+  timeoutMs?: number,
+): Promise<ReachableCluster | undefined> {
   if ((ca === undefined) !== (tokenFile === undefined))
     throw new ClusterError('--ca and --token-file belong together: name both, or none');
   const security = ca !== undefined && tokenFile !== undefined ? { ca, tokenFile } : undefined;
   if (address !== undefined) {
     const cluster = new ClusterIdentity();
-    const seeds = async (signal?: AbortSignal): Promise<StoreAddresses> =>
-      askAddresses(address, security && readSecurity(security), cluster, signal);
-    const addresses = await seeds();
+    const ask = async (options: AskOptions): Promise<StoreAddresses> =>
+      askAddresses(address, security && readSecurity(security), cluster, options);
+    const addresses = await ask({ timeoutMs });
     return {
       identity: cluster.current,
       addresses,
-      seeds,
+      seeds: (signal) => ask({ signal }),
       scheduler: {},
       ...(security && { network: { listen: addresses, others: new Map(), security } }),
     };

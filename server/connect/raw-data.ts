@@ -1,11 +1,10 @@
 import type { KvClient, KvScan } from '#cluster/client/kv-client';
-import { type CallResult, failureReason } from '#cluster/client/store-connection';
+import { type CallResult, unavailableAfter } from '#cluster/client/store-connection';
 import type { TransactionPage } from '#cluster/client/transactions/client-transaction';
-import { OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
+import { UnansweredWrite } from '#cluster/client/transactions/transaction-errors';
 import { EntryLimit } from '#cluster/client/transactions/entry-limit';
 import type { KeyValue } from '#kit/engine';
 import { nextUserKey } from '#kit/mvcc/keys';
-import { Unavailable } from '#kit/unavailable';
 
 import { type Bytes, type Data, PAGE_ENTRIES, type ScanOptions, pages, toBytes } from './data';
 
@@ -56,13 +55,13 @@ export class RawData implements Data {
 /** @throws Unavailable if the read has no answer */
 function unwrapRead<Response>(result: CallResult<Response>): Response {
   if (result.kind === 'answered') return result.response;
-  throw new Unavailable(failureReason(result, 'no answer in time'));
+  throw unavailableAfter(result, 'no answer in time');
 }
 
 /** @throws Unavailable if the write was not applied; OutcomeUnknown if it may have been */
 function unwrapWrite<Response>(result: CallResult<Response>): Response {
   if (result.kind === 'answered') return result.response;
   if (result.kind === 'refused')
-    throw new Unavailable(failureReason(result, 'no store accepted the request in time. It was not applied'));
-  throw new OutcomeUnknown('the write has no answer: it may have taken effect');
+    throw unavailableAfter(result, 'no store accepted the request in time. It was not applied');
+  throw new UnansweredWrite('write', result.problems);
 }

@@ -1,5 +1,7 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { withRemedy } from '#server/leveldb/level-error';
+import { ClusterError } from '#server/system/cluster-error';
 import { realPath } from '#server/system/files';
 import { PRIVATE_FILE_MODE } from '#server/system/private-files';
 
@@ -39,6 +41,7 @@ export function writeControlFile(directory: string, content: ControlFile): void 
 /**
  * Reads `control.json`. Returns `undefined` if no cluster runs in the directory, if the file is incomplete, or if it
  * was copied from another directory.
+ * @throws ClusterError if this process cannot read it, because then a cluster may well run
  */
 export function readControlFile(directory: string): ControlFile | undefined {
   try {
@@ -47,8 +50,10 @@ export function readControlFile(directory: string): ControlFile | undefined {
     const { port, token, origin } = JSON.parse(text) as Partial<ControlFile & { origin: Origin }>;
     if (origin?.inode !== here.inode && origin?.path !== here.path) return undefined;
     return typeof port === 'number' && typeof token === 'string' ? { port, token } : undefined;
-  } catch {
-    return undefined;
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === undefined || code === 'ENOENT' || code === 'ENOTDIR') return undefined;
+    throw new ClusterError(withRemedy(`${fileIn(directory)} cannot be read: ${message}`));
   }
 }
 

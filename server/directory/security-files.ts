@@ -1,7 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { BlockList, isIP } from 'node:net';
-import { periodProblem } from '#server/grpc/connection-problem';
+import { periodProblem } from '#server/grpc/channel/causes';
 import { parseListenAddress } from '#server/grpc/listen-address';
 import type { Security } from '#server/grpc/security';
 import { decodeText } from '#kit/decode-text';

@@ -56,7 +56,7 @@ async function serve(identity: string | undefined, storeId = 1): Promise<string>
 
 function connect(addresses: readonly string[], cluster?: ClusterIdentity): GrpcConnection {
   const byId = new Map(addresses.map((address, i) => [i + 1, address]));
-  const connection = new GrpcConnection(byId, undefined, undefined, cluster);
+  const connection = new GrpcConnection(byId, undefined, cluster);
   cleanups.push(() => connection.close());
   return connection;
 }
@@ -89,21 +89,27 @@ test.each([
   const refused = { name: 'RequestRefused', message: expect.stringContaining(sides) };
   const cluster = new ClusterIdentity(A);
   const connection = connect([address], cluster);
-  await expect(connection.reachesAny(MINUTE)).rejects.toMatchObject(refused);
+  const wrongStore = { kind: 'wrong-store', reason: refused.message };
+  expect(await connection.reach(MINUTE)).toMatchObject([wrongStore]);
   await expect(connection.call(1, 'rawPut', PUT, MINUTE)).rejects.toMatchObject(refused);
   const scheduler = new SchedulerAccess(new Map([[1, address]]), { cluster, timeoutMs: 60 * MINUTE });
   cleanups.push(() => scheduler.close());
   await expect(scheduler.client.allocateId()).rejects.toMatchObject(refused);
   await expect(scheduler.client.timestamp()).rejects.toMatchObject(refused);
-  await expect(askStore(address, undefined, INSPECT, {}, { cluster, storeId: 1 }, MINUTE)).rejects.toThrow(sides);
+  expect(await askStore({ address, wanted: { cluster, storeId: 1 } }, INSPECT, {}, MINUTE)).toEqual({
+    error: wrongStore,
+  });
   expect(await sendRaft(address, A)).toContain(sides);
   expect(arrived).toEqual([]);
 });
 
 test('a client continues with its other stores if one address has a wrong store', async () => {
   const connection = connect([await serve(B), await serve(A, 2)], new ClusterIdentity(A));
-  expect(await connection.reachesAny(MINUTE)).toBe(true);
-  expect(await connection.call(1, 'rawPut', PUT, MINUTE)).toEqual({ kind: 'refused' });
+  expect(await connection.reach(MINUTE)).toBeUndefined();
+  expect(await connection.call(1, 'rawPut', PUT, MINUTE)).toMatchObject({
+    kind: 'refused',
+    problems: [{ kind: 'wrong-store' }],
+  });
   expect(await connection.call(2, 'rawPut', PUT, MINUTE)).toMatchObject({ kind: 'answered' });
 });
 
@@ -111,17 +117,19 @@ test.each([A, OLD])('cluster %s serves a client without an identity, but no such
   const address = await serve(identity);
   const heartbeat = SCHEDULER_SERVICE['storeHeartbeat']!;
   const reason = 'must send the metadata typekv-cluster';
-  await expect(askStore(address, undefined, heartbeat, StoreHeartbeatRequest.create())).rejects.toThrow(reason);
+  expect(await askStore({ address }, heartbeat, StoreHeartbeatRequest.create(), MINUTE)).toMatchObject({
+    error: { reason: expect.stringContaining(reason) },
+  });
   expect(await sendRaft(address, undefined)).toContain(reason);
   const connection = connect([address]);
-  await connection.reachesAny(MINUTE);
+  await connection.reach(MINUTE);
   await connection.call(1, 'rawPut', PUT, MINUTE);
   expect(arrived).toEqual(['put']);
 });
 
 test('a client does not use a server that names no cluster', async () => {
   const connection = connect([await serve(undefined)], new ClusterIdentity(A));
-  await expect(connection.reachesAny(MINUTE)).rejects.toThrow('wrong store');
+  expect(await connection.reach(MINUTE)).toMatchObject([{ kind: 'wrong-store' }]);
 });
 
 /** Sends one batch on a stream with exactly these headers. @returns the error of the stream, if any */
@@ -163,7 +171,7 @@ test('a recovery is refused while a store that is too old still runs', async () 
     readable: [],
     unreadable: new Map(),
   });
-  await expect(asking).rejects.toThrow(/older than TypeKV 0\.10\.0.*Nothing was changed/);
+  await expect(asking).rejects.toThrow(/older than TypeKV 0\.10\.0.*Nothing was recovered/);
 });
 
 test.each([
@@ -176,6 +184,7 @@ test.each([
 
 test('a client that has only an address keeps the identity of its first contact', async () => {
   const cluster = new ClusterIdentity();
-  await askStore(await serve(A), undefined, INSPECT, {}, { cluster }, MINUTE);
-  await expect(askStore(await serve(B), undefined, INSPECT, {}, { cluster }, MINUTE)).rejects.toThrow(`cluster ${A}`);
+  const ask = (address: string) => askStore({ address, wanted: { cluster } }, INSPECT, {}, MINUTE);
+  expect(await ask(await serve(A))).toHaveProperty('response');
+  expect(await ask(await serve(B))).toMatchObject({ error: { reason: expect.stringContaining(`cluster ${A}`) } });
 });

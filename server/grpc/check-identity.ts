@@ -20,8 +20,11 @@ const STORE_HEADER = 'typekv-store';
 /** The status of a call that has reached a wrong store. It had no effect on the caller's cluster. */
 export const WRONG_STORE = status.FAILED_PRECONDITION;
 
-/** Replaces `WRONG_STORE` if wrong stores answer at all addresses that the caller knows. It must give up. */
-export const WRONG_CLUSTER = status.PERMISSION_DENIED;
+/**
+ * Replaces `WRONG_STORE` if wrong stores answer at all addresses that the caller knows. It must give up.
+ * Only the caller's own interceptor sets this status, so it must be one that no store sends.
+ */
+export const WRONG_CLUSTER = status.ALREADY_EXISTS;
 
 /** The cause and the remedy, if a store is too old to be a member. */
 export const OLD_STORE =

@@ -48,7 +48,7 @@ test.each([
   };
   const server = await startStoreServer({ listen: '127.0.0.1:0', handlers: { calls: { rawPut }, receive: () => 0 } });
   const connection = new GrpcConnection(new Map([[1, server.address]]));
-  await connection.reachesAny(HOUR);
+  await connection.reach(HOUR);
   let hasLeft = false;
   void leaving.then(() => (hasLeft = true));
   // On a busy machine, a request can expire before it reaches the handler.

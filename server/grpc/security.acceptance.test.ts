@@ -6,7 +6,6 @@ import { RequestRefused } from '#cluster/client/request-refused';
 import { bytesOf } from '#kit/bytes';
 import { RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
 import { RaftMessage } from '#kit/wire/raft-server';
-import { connectionProblem } from './connection-problem';
 import { GrpcConnection } from './client/grpc-connection';
 import { GrpcTransport } from './raft/grpc-transport';
 import type { RunningServer } from './serve/run-server';
@@ -49,11 +48,15 @@ async function serve(security: Security): Promise<void> {
 afterEach(() => server.stop());
 
 async function put(security: Security | undefined): Promise<unknown> {
-  const connection = new GrpcConnection(new Map([[1, server.address]]), undefined, security);
+  const connection = new GrpcConnection(new Map([[1, server.address]]), security);
   const request = RawPutRequest.create({ key: bytesOf('key'), value: bytesOf('value') });
   // Connect in advance, because on a busy machine the TLS handshake can exceed a call's connect timeout.
-  await connection.reachesAny(60_000);
+  await connection.reach(60_000);
   return connection.call(1, 'rawPut', request, 60_000).finally(() => connection.close());
+}
+
+function refusedBecause(kind: string, reason: RegExp): object {
+  return { kind: 'refused', problems: [{ kind, reason: expect.stringMatching(reason) }] };
 }
 
 async function sendMessage(security: Security): Promise<void> {
@@ -68,7 +71,6 @@ test('a client with the token is answered, and warns of nothing', async () => {
   const warned = jest.spyOn(process, 'emitWarning');
   await serve(store);
   expect(await put(client)).toMatchObject({ kind: 'answered' });
-  expect(await connectionProblem(server.address, client)).toBeUndefined();
   expect(warned).not.toHaveBeenCalled();
 });
 
@@ -87,7 +89,7 @@ test('a wrong token is refused, and neither side prints it', async () => {
 
 test('a connection that is not encrypted is refused', async () => {
   await serve(store);
-  expect(await put(undefined)).toEqual({ kind: 'refused' });
+  expect(await put(undefined)).toMatchObject(refusedBecause('handshake', /may be encrypted/));
 });
 
 test('Raft messages are accepted only from stores with a valid certificate of the same authority', async () => {
@@ -125,17 +127,16 @@ test.each([
   ],
 ])('a store whose certificate %s gets no request, and the reason is named', async (_, security, problem) => {
   await serve(security());
-  expect(await put(client)).toEqual({ kind: 'refused' });
-  expect(await connectionProblem(server.address, client)).toMatch(problem);
+  expect(await put(client)).toMatchObject(refusedBecause('tls', problem));
 });
 
 test('a store that does not run, and one without TLS, are told apart', async () => {
   await serve(store);
   await server.stop();
-  expect(await connectionProblem(server.address, client)).toMatch(/^nothing listens there/);
+  expect(await put(client)).toMatchObject(refusedBecause('stopped', /^nothing listens there/));
   server = await startStoreServer({
     listen: '127.0.0.1:0',
     handlers: { calls: { rawPut: () => Promise.resolve(RawPutResponse.create()) }, receive: () => undefined },
   });
-  expect(await connectionProblem(server.address, client)).toMatch(/not encrypted/);
+  expect(await put(client)).toMatchObject(refusedBecause('tls', /not encrypted/));
 });

@@ -1,6 +1,5 @@
 import {
-  type ChannelCredentials,
-  type ChannelOptions,
+  type CallCredentials,
   credentials,
   experimental,
   Metadata,
@@ -58,16 +57,9 @@ export function identityCheck(address: string): {
   };
 }
 
-/**
- * The credentials of a connection to a store, and the options that belong to them. Without `security`, the connection
- * is not encrypted.
- */
-export function channelSecurity(address: string, security: Security | undefined): [ChannelCredentials, ChannelOptions] {
-  if (security === undefined) return [credentials.createInsecure(), {}];
-  const { servername, checkServerIdentity: check } = identityCheck(address);
-  const encrypted = credentials.createFromSecureContext(secureContextOf(security), { checkServerIdentity: check });
-  const token = credentials.createFromMetadataGenerator((_, done) => done(null, tokenMetadata(security)));
-  return [credentials.combineChannelCredentials(encrypted, token), { 'grpc.ssl_target_name_override': servername }];
+/** Adds the token to each call. Use it only on an encrypted connection. */
+export function tokenCredentials(security: Security): CallCredentials {
+  return credentials.createFromMetadataGenerator((_, done) => done(null, tokenMetadata(security)));
 }
 
 function tokenMetadata({ token }: Security): Metadata {

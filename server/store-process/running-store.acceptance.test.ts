@@ -50,7 +50,7 @@ beforeAll(async () => {
   connection = new GrpcConnection(new Map([[1, address]]));
   await elected;
   // Connect in advance, because on a busy machine connecting can exceed a call's connect timeout.
-  await connection.reachesAny(20_000);
+  await connection.reach(20_000);
 });
 
 afterAll(async () => {

@@ -1,6 +1,7 @@
 import { request } from 'node:http';
 import { ClusterError } from '#server/system/cluster-error';
 import { readControlFile } from '#server/directory/control-file';
+import { CLOSED, socketProblem } from '#server/grpc/channel/causes';
 import { type Pending, waitFor } from '#server/system/waiting';
 
 export interface CallOptions {
@@ -60,7 +61,10 @@ function sendAndWatch(
     if (probes > answers)
       return { what, reason: `the supervisor on port ${sent.port} does not answer`, progress: answers };
     probes++;
-    void send({ ...sent, method: 'GET', path: '/alive' }, abort.signal).then(() => answers++);
+    void send({ ...sent, method: 'GET', path: '/alive' }, abort.signal).then(
+      () => answers++,
+      () => undefined,
+    );
     return { what, progress: answers };
   };
   const advice =
@@ -78,15 +82,23 @@ function jsonIn(text: string): unknown {
   }
 }
 
-/** Sends an HTTP request to 127.0.0.1. Returns `undefined` if there is no response. */
+/**
+ * Sends an HTTP request to 127.0.0.1. Returns `undefined` if there is no response.
+ * @throws ClusterError if this process cannot open a socket
+ */
 function send({ port, token, method, path }: ControlRequest, signal: AbortSignal): Promise<ControlResponse> {
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     const headers = { authorization: `Bearer ${token}` };
     const sent = request({ host: '127.0.0.1', port, method, path, headers, agent: false, signal }, (response) => {
       let body = '';
       response.setEncoding('utf8').on('data', (text: string) => (body += text));
       response.on('end', () => resolve({ status: response.statusCode!, body })).on('error', () => resolve(undefined));
     });
-    sent.on('error', () => resolve(undefined)).end();
+    sent.on('error', (error) => {
+      const { kind, reason } = socketProblem(error, CLOSED);
+      if (kind === 'descriptors') reject(new ClusterError(`The cluster cannot be asked: ${reason}.`));
+      else resolve(undefined);
+    });
+    sent.end();
   });
 }

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, request, type RequestOptions } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -140,4 +140,10 @@ test('half-sent requests are closed at the limit, and a whole one is answered', 
   await Promise.all(closed.slice(0, 6));
   expect(open).toBe(4);
   expect(await callCluster(directory, 'GET', '/status')).toEqual({ up: true });
+});
+
+test('a control file that cannot be read is named, instead of being taken for a stopped cluster', async () => {
+  const other = join(directory, 'other');
+  mkdirSync(join(other, 'control.json'), { recursive: true });
+  await expect(callCluster(other, 'GET', '/status')).rejects.toThrow('control.json cannot be read: EISDIR');
 });

@@ -1,6 +1,8 @@
+import type { ConnectionProblem } from '#cluster/client/connection-problem';
 import { StoreDirectory } from '#cluster/members/store-directory';
 import { OLD_STORE } from '#server/grpc/check-identity';
-import { askStore, WrongStore } from '#server/grpc/client/ask-store';
+import { askStore } from '#server/grpc/client/ask-store';
+import type { Outcome } from '#server/grpc/grpc-adapters';
 import { INSPECT } from '#server/grpc/serve/inspection-service';
 import type { Security } from '#server/grpc/security';
 import { StoreState } from '#kit/wire/meta';
@@ -11,23 +13,23 @@ import type { KnownStore } from './cluster-status';
 import type { RemoteInspection, StoreInspection } from '#server/store-process/store-inspection';
 import type { ClusterIdentity } from '#cluster/cluster-identity';
 
-/** Asks the store at an address for its state; `undefined` if none answers. */
-async function inspectAddress(
+/** Asks the store at an address for its state. */
+function inspectAddress(
   address: string,
   security: Security | undefined,
   cluster: ClusterIdentity,
-): Promise<RemoteInspection | 'another cluster' | undefined> {
-  try {
-    return (await askStore(address, security, INSPECT, {}, { cluster })) as RemoteInspection;
-  } catch (error) {
-    return error instanceof WrongStore ? 'another cluster' : undefined;
-  }
+): Promise<Outcome<object, ConnectionProblem>> {
+  return askStore({ address, security, wanted: { cluster } }, INSPECT, {});
 }
+
+/** The problems that say that a store may well run, but that this machine cannot use it until it is corrected. */
+const BLOCKING: readonly ConnectionProblem['kind'][] = ['tls', 'access', 'descriptors'];
 
 /** Whether a store answers at the address that does not belong to the cluster of a directory. */
 export async function isAnotherCluster(address: string, directory: string, record: ClusterFile): Promise<boolean> {
   const cluster = identityOf({ identity: identityOfDirectory(directory, record) });
-  return (await inspectAddress(address, securityOf(record), cluster)) === 'another cluster';
+  const outcome = await inspectAddress(address, securityOf(record), cluster);
+  return 'error' in outcome && outcome.error.kind === 'wrong-store';
 }
 
 /** The stores of a cluster that run on other machines. */
@@ -87,12 +89,18 @@ export class OtherStores {
   async inspect(storeId: number, cluster: ClusterIdentity): Promise<StoreInspection | undefined> {
     const address = this.directory.get(storeId);
     if (address === undefined) return undefined;
-    const answer = await inspectAddress(address, this.security, cluster);
-    if (answer === 'another cluster') {
+    const outcome = await inspectAddress(address, this.security, cluster);
+    if ('error' in outcome && BLOCKING.includes(outcome.error.kind)) {
+      const message = `store ${storeId} at ${address} cannot be used: ${outcome.error.reason}.`;
+      this.found.set(storeId, { process: undefined, problem: { kind: 'blocked', message } });
+      return undefined;
+    }
+    if ('error' in outcome && outcome.error.kind === 'wrong-store') {
       const message = `store ${storeId} does not run: a store of another cluster answers at its address, ${address}.`;
       this.found.set(storeId, { process: undefined, problem: { kind: 'displaced', message } });
       return undefined;
     }
+    const answer = 'error' in outcome ? undefined : (outcome.response as RemoteInspection);
     // A new store of this cluster can have the address of a lost one.
     const inspection = answer?.storeId === storeId ? answer : undefined;
     // Stores report `heard` since version 0.10.0.

@@ -1,5 +1,4 @@
 import { Backoff } from '#cluster/client/backoff';
-import { OVERLOADED } from '#cluster/client/client-windows';
 import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome';
 import type { KeyTurns, Turn } from '#cluster/client/transactions/key-turns';
 import { TableBlocked } from '#sql/catalogue/blocked-tables';
@@ -53,7 +52,7 @@ async function untilCommitted<Result>(
         if (outcome.kind === 'committed') return result;
         if (outcome.kind === 'unknown') throw outcomeUnknown();
         // A retry after a full queue would add to the overload.
-        if (outcome.reason === OVERLOADED) throw conflict(outcome.reason);
+        if (outcome.isQueued === true) throw notCommitted(outcome.reason, true);
         if (now() > deadline)
           throw outcome.isUnanswered === true
             ? notCommitted(outcome.reason, true)

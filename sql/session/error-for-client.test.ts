@@ -2,6 +2,7 @@ import { BELOW_SAFE_POINT, RequestRefused } from '#cluster/client/request-refuse
 import { LockWaitTimeout } from '#cluster/client/transactions/commit-outcome';
 import { NotCommitted } from '#cluster/client/transactions/transaction-errors';
 import { TypeKVError } from '#kit/errors';
+import { CallerRefused } from '#cluster/client/request-refused';
 import { Unavailable } from '#kit/unavailable';
 
 import { errorForClient } from './error-for-client';
@@ -35,4 +36,9 @@ test.each([
   [new NotCommitted('x', { cause: new Unavailable() }), 1213, 'Temporary failure: x; try restarting transaction'],
 ])("only an error that another transaction has caused has MySQL's text about locks: %#", (error, code, message) => {
   expect(errorForClient(error)).toMatchObject({ code, message });
+});
+
+test('a store that refuses the token of the SQL server is no internal error', () => {
+  const { message } = errorForClient(new CallerRefused('the token is wrong'));
+  expect(message).toBe('The cluster refuses this SQL server: the token is wrong');
 });

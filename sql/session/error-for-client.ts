@@ -1,4 +1,4 @@
-import { isBelowSafePoint } from '#cluster/client/request-refused';
+import { isBelowSafePoint, isCallerRefused } from '#cluster/client/request-refused';
 import { LockWaitTimeout } from '#cluster/client/transactions/commit-outcome';
 import { NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
 import { TypeKVError } from '#kit/errors';
@@ -25,6 +25,8 @@ export function errorForClient(error: unknown): SqlError {
   if (error instanceof Unavailable || isBelowSafePoint(error))
     return temporaryFailure('ER_LOCK_WAIT_TIMEOUT', error.message);
   if (error instanceof OutcomeUnknown) return outcomeUnknown();
+  if (isCallerRefused(error))
+    return sqlError('ER_UNKNOWN_ERROR', `The cluster refuses this SQL server: ${error.message}`);
   if (hasCode(error, 'KeyTooLarge')) return sqlError('ER_TOO_LONG_KEY', `Specified key was too long: ${error.message}`);
   if (hasCode(error, 'InvalidArgument') && SIZE_LIMIT.test(error.message))
     return sqlError('ER_TRANS_CACHE_FULL', `Too large: ${error.message}`);

@@ -148,7 +148,7 @@ test.each([
   const now = (): number => clock.now();
   const node = new SchemaNode(new TransactionClient(await memoryOptions(transactionCalls, clock, now)), clock);
   const beganAt = now();
-  const commit = async () => ({ kind: 'aborted', reason }) as const;
+  const commit = async () => ({ kind: 'aborted', reason, isQueued: reason === OVERLOADED }) as const;
   const [turns, interruption] = [new KeyTurns(clock, 1), new Interruption(clock)];
   const statement = runAutocommit({ node, now, commit, turns, interruption }, () => clock.sleep(8_000));
   await expect(clock.run(statement)).rejects.toMatchObject({ code: 1213, message: expect.stringContaining(reason) });

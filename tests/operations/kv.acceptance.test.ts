@@ -238,7 +238,7 @@ test('a directory without a cluster is a usage error, and is not changed', async
   const { status, stderr } = await callTypekv('kv', 'get', 'x', '--directory', other);
   expect([status, stderr]).toEqual([
     EXIT.usage,
-    `There is no cluster in ${other}. Start one with npx typekv cluster, or name its directory with --directory.\n`,
+    expect.stringContaining(`There is no cluster in ${other}.\nTo start one, run: npx typekv cluster`),
   ]);
 });
 
@@ -251,5 +251,5 @@ test('two interrupts stop the cluster once, and then no store can be reached', a
     stderr: '',
   });
   const { status, stderr } = await kv('get', 'k1');
-  expect([status, stderr]).toEqual([EXIT.failed, expect.stringContaining('No store can be reached')]);
+  expect([status, stderr]).toEqual([EXIT.failed, expect.stringContaining(`The cluster in ${directory} does not run`)]);
 });

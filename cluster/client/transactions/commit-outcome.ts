@@ -1,3 +1,4 @@
+import { QueueTimeout } from '#cluster/client/store-connection';
 import { Unavailable } from '#kit/unavailable';
 
 /** How a transaction ended, as far as its client knows. */
@@ -6,9 +7,10 @@ export type CommitOutcome =
   | { readonly kind: 'committed'; readonly commitTimestamp: bigint | undefined }
   /**
    * The transaction has no effect and never will. It is safe to retry. `isUnanswered` is set if the cause was not
-   * another transaction, but a part of the cluster that does not answer.
+   * another transaction, but a part of the cluster that does not answer. `isQueued` is set if it has spent its time in
+   * a queue of the client.
    */
-  | { readonly kind: 'aborted'; readonly reason: string; readonly isUnanswered?: boolean }
+  | { readonly kind: 'aborted'; readonly reason: string; readonly isUnanswered?: boolean; readonly isQueued?: boolean }
   /** The deciding request got no answer, so the transaction may or may not have committed. */
   | { readonly kind: 'unknown' };
 
@@ -23,5 +25,11 @@ export class LockWaitTimeout extends Unavailable {}
 /** The outcome of a transaction that an error has ended. */
 export function abortedBy(error: Error): CommitOutcome {
   const isUnanswered = error instanceof Unavailable && !(error instanceof LockWaitTimeout);
-  return { kind: 'aborted', reason: error.message, ...(isUnanswered && { isUnanswered }) };
+  const isQueued = error instanceof QueueTimeout;
+  return {
+    kind: 'aborted',
+    reason: error.message,
+    ...(isUnanswered && { isUnanswered }),
+    ...(isQueued && { isQueued }),
+  };
 }

@@ -3,6 +3,7 @@ import type { StoreMethods } from '#cluster/services/store-methods';
 import { EMPTY_BYTES } from '#kit/bytes';
 import type { SchedulerClient } from '#kit/scheduler-client';
 import { lockKey } from '#kit/mvcc/keys';
+import { unavailableAfter } from '#cluster/client/store-connection';
 import { Unavailable } from '#kit/unavailable';
 import type { Context } from '#kit/wire/kvrpc';
 import type { Region } from '#kit/wire/meta';
@@ -112,6 +113,6 @@ export class GarbageCollector {
   ): Promise<{ readonly response: StoreMethods[Method]['response']; readonly region: Region }> {
     const reply = await this.options.requests.send(method, regionKey, request);
     if (reply.kind === 'answered') return reply;
-    throw new Unavailable(`a region does not answer ${method}`);
+    throw unavailableAfter(reply, `a region does not answer ${method}`);
   }
 }

@@ -1,3 +1,4 @@
+import { Unreachable } from '#cluster/client/connection-problem';
 import { Backoff } from '#cluster/client/backoff';
 import { SingleFlight } from '#cluster/client/single-flight';
 import { MORE_LOCKS } from '#cluster/services/store-methods';
@@ -147,10 +148,13 @@ export class LockResolver {
   }
 
   private async locksOf(startVersion: bigint, keys: readonly Uint8Array[]): Promise<CheckedLocks> {
-    const checked = await checkLocks(this.options.requests, startVersion, keys);
+    const { requests, runtime } = this.options;
+    const beganAt = runtime.now();
+    const checked = await checkLocks(requests, startVersion, keys);
     if (checked === undefined)
-      throw new Unavailable(
+      throw new Unreachable(
         `the locks of transaction ${printTimestamp(startVersion)} cannot be read: a region does not answer`,
+        requests.problems.since(beganAt),
       );
     return checked;
   }
@@ -162,9 +166,10 @@ export class LockResolver {
       ...request,
     }));
     if (reply.kind === 'answered') return reply.response;
-    throw new Unavailable(
+    throw new Unreachable(
       `the status of transaction ${printTimestamp(lockTs)} cannot be read: ` +
         'the region of its primary key does not answer',
+      reply.problems,
     );
   }
 }

@@ -1,6 +1,6 @@
 import { cover } from '#cluster/coverage';
 import type { RegionReply, RegionRequests } from '#cluster/client/region-requests';
-import { failureReason } from '#cluster/client/store-connection';
+import { unavailableAfter } from '#cluster/client/store-connection';
 import { lockKey } from '#kit/mvcc/keys';
 import { contains } from '#kit/store/key-range';
 import { rangeOf } from '#kit/store/snapshot-data';
@@ -56,11 +56,7 @@ export class OnePhaseCommit {
     if (last?.kind === 'answered') return committedAt(last.response.onePcCommitTs);
     if (this.hasLostRequest) return this.settle();
     if (!this.isOneRegion) return undefined;
-    return {
-      kind: 'aborted',
-      reason: failureReason(last, 'the region of the keys does not answer'),
-      isUnanswered: true,
-    };
+    return abortedBy(unavailableAfter(last, 'the region of the keys does not answer'));
   }
 
   private async send(): Promise<RegionReply<PrewriteResponse>> {

@@ -1,5 +1,5 @@
 import { cover } from '#cluster/coverage';
-import { failureReason } from '#cluster/client/store-connection';
+import { unavailableAfter } from '#cluster/client/store-connection';
 import { EMPTY_BYTES, compareBytes } from '#kit/bytes';
 import type { KeyRange, KeyValue } from '#kit/engine';
 import { firstUserKeyFrom, lastUserKeyBefore, lockKey, nextUserKey } from '#kit/mvcc/keys';
@@ -87,8 +87,7 @@ export class SnapshotReads {
         isResumable: true,
         ...(endKey && { endKey }),
       }));
-      if (reply.kind !== 'answered')
-        throw new Unavailable(failureReason(reply, 'a region of the scan does not answer'));
+      if (reply.kind !== 'answered') throw unavailableAfter(reply, 'a region of the scan does not answer');
       response = reply.response;
       regionEnd = reply.region.endKey;
       return locksAmong(response.pairs.map(({ error }) => error));
@@ -110,8 +109,7 @@ export class SnapshotReads {
     let part: ComputedPart | undefined;
     await this.untilUnlocked(async () => {
       const reply = await this.options.requests.send('coprocessor', key, (context) => ({ context, ...fields }));
-      if (reply.kind !== 'answered')
-        throw new Unavailable(failureReason(reply, 'a region of the scan does not answer'));
+      if (reply.kind !== 'answered') throw unavailableAfter(reply, 'a region of the scan does not answer');
       const { response, region } = reply;
       const rest = isDescending
         ? rangesBefore(response.range?.start ?? firstUserKeyFrom(region.startKey), ranges)
@@ -180,7 +178,7 @@ export async function readKey(
   version: bigint,
 ): Promise<{ readonly response: GetResponse; readonly locks: readonly LockInfo[] }> {
   const reply = await requests.send('kvGet', lockKey(key), (context) => ({ context, key, version }));
-  if (reply.kind !== 'answered') throw new Unavailable(failureReason(reply, 'the region of the key does not answer'));
+  if (reply.kind !== 'answered') throw unavailableAfter(reply, 'the region of the key does not answer');
   return { response: reply.response, locks: locksAmong([reply.response.error]) };
 }
 

@@ -177,3 +177,18 @@ test('a transaction that gets no place for its commit has sent nothing, and says
   ]);
   expect([count(cluster, 'kvPrewrite'), count(cluster, 'kvCheckSecondaryLocks')]).toEqual([256, 0]);
 });
+
+test.each([
+  ['a place for its commit', 300, (i: number) => `a${i}`, 'a region does not answer earlier commits of this client'],
+  ['its turn', 2, () => 'a', 'earlier transactions of this client that write the same keys have not ended in time'],
+])('a transaction that waits for %s behind a silent region is not called one too many', async (_, length, key, why) => {
+  const { cluster } = await started();
+  const client = realClient(cluster, { usesAsyncCommit: true });
+  cluster.fault = () => ({ delayMs: 8_000 });
+  const write = (i: number): Promise<string> =>
+    client
+      .run(async (transaction) => transaction.put(bytesOf(key(i)), bytesOf('new')), 1_000)
+      .then(() => 'committed', String);
+  const results = await cluster.clock.run(times(length, write));
+  expect(results.at(-1)).toBe(`NotCommitted: the transaction was not committed: ${why}`);
+});

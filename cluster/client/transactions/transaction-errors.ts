@@ -1,3 +1,5 @@
+import { type AddressProblem, withProblems } from '#cluster/client/connection-problem';
+
 /**
  * The transaction could not commit in time, for example because others write the same keys again and again. It has no
  * effect.
@@ -20,6 +22,16 @@ export function withAdviceForLoser(reason: string): string {
 /** A write got no answer. It may have taken effect, or may still do so. Read the data before you write again. */
 export class OutcomeUnknown extends Error {
   override readonly name = 'OutcomeUnknown';
+}
+
+/** An `OutcomeUnknown` that knows why there was no answer. Its message names the causes. */
+export class UnansweredWrite extends OutcomeUnknown {
+  constructor(
+    what: 'write' | 'commit',
+    readonly problems: readonly AddressProblem[] = [],
+  ) {
+    super(withProblems(`the ${what} has no answer: it may have taken effect`, problems));
+  }
 }
 
 /** The cluster has no scheduler, so nothing issues timestamps. */

@@ -21,6 +21,7 @@ import { RaftMessage } from '#kit/wire/raft-server';
 import { TsoRequest, TsoResponse } from '#kit/wire/scheduler';
 import { askAddresses } from '#server/connect/ask-addresses';
 import { ClusterClient } from '#server/connect/cluster-client';
+import { CLOSED_WITHOUT_TLS, SILENT } from './causes';
 import { askStore } from '#server/grpc/client/ask-store';
 import { GrpcConnection } from '#server/grpc/client/grpc-connection';
 import { GrpcRawClient } from '#server/grpc/client/grpc-raw-client';
@@ -82,7 +83,7 @@ async function started(security?: Security) {
   const proxy = new FaultyProxy(server.address);
   const address = await proxy.listen();
   const stores = new Map([[1, address]]);
-  const connection = new GrpcConnection(stores, undefined, security);
+  const connection = new GrpcConnection(stores, security);
   const transport = new GrpcTransport(stores, { security, disconnected: () => store.disconnections++ });
   const timestamps = new SchedulerConnection(stores, { ...(security && { security }), timeoutMs: 1 });
   const raw = new GrpcRawClient(address, 1_000);
@@ -170,7 +171,7 @@ test('a client that is closed during its search for addresses stays closed', asy
   let isAsking = false;
   const seeds = (signal?: AbortSignal) => {
     isAsking = true;
-    return askAddresses(address, undefined, new ClusterIdentity(), signal);
+    return askAddresses(address, undefined, new ClusterIdentity(), { signal });
   };
   const client = new ClusterClient({ addresses: new Map(), scheduler: {}, seeds });
   expect(await eventually(() => isAsking && proxy.connections.length === 2)).toBe(true);
@@ -200,7 +201,7 @@ test('a program ends after close, although its SYN gets no answer', async () => 
   const file = require.resolve('#server/grpc/client/grpc-connection');
   const program = `const { GrpcConnection } = require(${JSON.stringify(file)});
     const connection = new GrpcConnection(new Map([[1, '127.0.0.1:${port}']]));
-    connection.reachesAny(500).then(() => connection.close());`;
+    connection.reach(500).then(() => connection.close());`;
   const child = spawn(process.execPath, ['-r', require.resolve('#harness/typescript/register'), '-e', program]);
   ends.push(() => [child.kill(), fillers.map((socket) => socket.destroy()), worker.terminate()]);
   await eventually(() => child.exitCode !== null);
@@ -209,11 +210,11 @@ test('a program ends after close, although its SYN gets no answer', async () => 
 
 test('a store whose handshake is slow is not said to be encrypted, but one that is encrypted is', async () => {
   const ask = (address: string, timeoutMs: number) =>
-    askStore(address, undefined, HealthService.check, { service: '' }, undefined, timeoutMs);
+    askStore({ address }, HealthService.check, { service: '' }, timeoutMs);
   const slow = await started();
   slow.proxy.silencesNew = true;
-  await expect(ask(slow.address, 500)).rejects.toThrow('no answer in time');
-  await expect(ask((await started(TLS)).address, 30_000)).rejects.toThrow('may be encrypted');
+  expect(await ask(slow.address, 500)).toEqual({ error: SILENT });
+  expect(await ask((await started(TLS)).address, 30_000)).toEqual({ error: CLOSED_WITHOUT_TLS });
 });
 
 testAll(
@@ -231,7 +232,7 @@ testAll(
 
 test('a stream moves to frames although its first attempt to do so hangs', async () => {
   const { proxy, connection, callers } = await started(TLS);
-  await connection.reachesAny(60_000);
+  await connection.reach(60_000);
   proxy.silencesNew = true;
   expect(await eventually(async () => (await callers.client()) && proxy.connections.length > 1)).toBe(true);
   proxy.silencesNew = false;

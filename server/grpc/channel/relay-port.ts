@@ -1,5 +1,4 @@
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { ChannelCredentials, type experimental } from '@grpc/grpc-js';
 
 const HOST = '127.0.0.1';
 
@@ -26,12 +25,10 @@ export class RelayPort {
     );
   }
 
-  /** Wraps the credentials for grpc-js, because they are the only code of a caller to which it shows its socket. */
-  watch(credentials: ChannelCredentials): ChannelCredentials {
-    return new WatchingCredentials(credentials, ({ localAddress, localPort }) => {
-      this.expected = `${localAddress}:${localPort}`;
-      for (const socket of this.undecided) this.decide(socket);
-    });
+  /** Names the connection of grpc-js, by its own end of it. */
+  expect({ localAddress, localPort }: Socket): void {
+    this.expected = `${localAddress}:${localPort}`;
+    for (const socket of this.undecided) this.decide(socket);
   }
 
   /** Closes the port. The connection of grpc-js stays open. */
@@ -52,38 +49,5 @@ export class RelayPort {
     if (`${socket.remoteAddress}:${socket.remotePort}` !== this.expected) return void socket.destroy();
     this.close();
     this.connected(socket);
-  }
-}
-
-/** Reports each TCP connection that grpc-js has made, before its handshake. */
-class WatchingCredentials extends ChannelCredentials {
-  constructor(
-    private readonly inner: ChannelCredentials,
-    private readonly report: (socket: Socket) => void,
-  ) {
-    super();
-  }
-
-  _isSecure(): boolean {
-    return this.inner._isSecure();
-  }
-
-  _equals(other: ChannelCredentials): boolean {
-    return this === other;
-  }
-
-  _createSecureConnector(
-    ...parameters: Parameters<ChannelCredentials['_createSecureConnector']>
-  ): experimental.SecureConnector {
-    const connector = this.inner._createSecureConnector(...parameters);
-    return {
-      connect: (socket) => {
-        this.report(socket);
-        return connector.connect(socket);
-      },
-      waitForReady: () => connector.waitForReady(),
-      getCallCredentials: () => connector.getCallCredentials(),
-      destroy: () => connector.destroy(),
-    };
   }
 }

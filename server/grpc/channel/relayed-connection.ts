@@ -1,12 +1,15 @@
 import type { Socket } from 'node:net';
 import { type ChannelOptions, connectivityState } from '@grpc/grpc-js';
 
-import { HealthService } from '#cluster/services/gen/health';
+import type { ConnectionProblem } from '#cluster/client/connection-problem';
 import { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import { expectIdentity, type StoreOfCluster } from '#server/grpc/check-identity';
 import { STORE_MESSAGE_LIMITS } from '#server/grpc/limits';
-import { channelSecurity, type Security } from '#server/grpc/security';
+import type { Security } from '#server/grpc/security';
+import { CLOSED, CLOSED_WITH_TLS, CLOSED_WITHOUT_TLS, NO_RELAY, SILENT, socketProblem } from './causes';
+import { Deadline } from './deadline';
 import { dial } from './dial';
+import { RelayCredentials } from './relay-credentials';
 import { RelayPort } from './relay-port';
 import { PING_AFTER_MS, SILENCE_MS, SilenceWatch } from './silence-watch';
 
@@ -42,9 +45,6 @@ const ATTEMPT_MS = 10_000;
 /** A chunk of this size is part of a transfer. Pings and other control frames of HTTP/2 are far smaller. */
 const TRANSFER_BYTES = 1024;
 
-/** The reason for the end of a connection, or of an attempt, on which nothing has arrived. */
-export const NO_ANSWER = 'no answer in time';
-
 /** A store, and how to connect to it. */
 export interface StoreTarget {
   /** `host:port` */
@@ -65,12 +65,12 @@ export interface StoreTarget {
  * connection, and we relay the bytes. TLS still runs from grpc-js to the store.
  */
 export class RelayedConnection {
-  /** Resolves when the attempt has ended: to `undefined` on success, and otherwise to the reason. */
-  readonly attempt: Promise<string | undefined>;
+  /** Resolves when the attempt has ended: to `undefined` on success, and otherwise to the cause. */
+  readonly attempt: Promise<ConnectionProblem | undefined>;
   /** When a large message has last made progress, in either direction, as a value of `performance.now()`. */
   transferredAt = -Infinity;
   private grpc: TinyKvClient | undefined;
-  private endAttempt!: (problem: string | undefined) => void;
+  private endAttempt!: (problem: ConnectionProblem | undefined) => void;
   private readonly remote: Socket;
   private readonly watch: SilenceWatch;
   private readonly port = new RelayPort((local) => this.relay(local));
@@ -80,23 +80,23 @@ export class RelayedConnection {
   constructor(readonly target: StoreTarget) {
     const remote = (this.remote = dial(target.address));
     this.watch = new SilenceWatch(remote, ATTEMPT_SILENCE_MS);
-    const timer = setTimeout(() => this.fail(NO_ANSWER), ATTEMPT_MS).unref();
+    const deadline = new Deadline(ATTEMPT_MS, () => this.fail(SILENT)).unref();
     this.attempt = new Promise((resolve) => {
       this.endAttempt = (problem) => {
-        clearTimeout(timer);
+        deadline.cancel();
         this.port.close();
         resolve(problem);
       };
     });
+    const failWith = (error: Error): void => this.fail(socketProblem(error, this.closedInHandshake));
     remote.once('connect', () => {
       this.port
         .open()
         .then((relay) => (remote.destroyed ? this.port.close() : this.handshake(relay)))
-        .catch(({ message }: Error) => this.fail(message));
+        .catch(failWith);
     });
-    // The error of a name with several addresses has a code, but no message.
-    remote.on('error', ({ message, code }: NodeJS.ErrnoException) => this.fail(message || String(code)));
-    remote.once('close', () => this.fail(this.wasSilent ? NO_ANSWER : 'the connection was closed in its handshake'));
+    remote.on('error', failWith);
+    remote.once('close', () => this.fail(this.wasSilent ? SILENT : this.closedInHandshake));
   }
 
   /** Exists after a successful attempt. Use it only while `isOpen`. */
@@ -116,10 +116,14 @@ export class RelayedConnection {
 
   /** Ends the attempt or the connection at once. Calls in flight fail. */
   destroy(): void {
-    this.fail('the connection was closed');
+    this.fail(CLOSED);
   }
 
-  private fail(problem: string): void {
+  private get closedInHandshake(): ConnectionProblem {
+    return this.target.security === undefined ? CLOSED_WITHOUT_TLS : CLOSED_WITH_TLS;
+  }
+
+  private fail(problem: ConnectionProblem): void {
     this.endAttempt(problem);
     this.grpc?.close();
     this.remote.destroy();
@@ -129,11 +133,13 @@ export class RelayedConnection {
 
   private handshake(relay: string): void {
     const { address, security, wanted, limits = STORE_MESSAGE_LIMITS } = this.target;
-    const [credentials, options] = channelSecurity(address, security);
-    this.grpc = new TinyKvClient(relay, this.port.watch(credentials), {
+    const credentials = new RelayCredentials(address, security, {
+      connected: (socket) => this.port.expect(socket),
+      failed: (problem) => this.failInHandshake(problem),
+    });
+    this.grpc = new TinyKvClient(relay, credentials, {
       ...CHANNEL_OPTIONS,
       ...limits,
-      ...options,
       'grpc.default_authority': address,
       ...(wanted && { interceptors: [expectIdentity(address, wanted)] }),
     });
@@ -145,7 +151,7 @@ export class RelayedConnection {
     const channel = client.getChannel();
     const state = channel.getConnectivityState(false);
     if (state === connectivityState.SHUTDOWN) return;
-    if (state === connectivityState.TRANSIENT_FAILURE) return this.failWithCause(client);
+    if (state === connectivityState.TRANSIENT_FAILURE) return this.failInHandshake(this.closedInHandshake);
     if (state !== connectivityState.READY)
       return channel.watchConnectivityState(state, Infinity, () => this.followHandshake(client));
     this.watch.limitMs = SILENCE_MS;
@@ -154,13 +160,9 @@ export class RelayedConnection {
     channel.watchConnectivityState(state, Infinity, () => client.close());
   }
 
-  /** grpc-js names the cause, such as an expired certificate, only in the error of a call. This call is never sent. */
-  private failWithCause(client: TinyKvClient): void {
-    const { path, requestSerialize, responseDeserialize } = HealthService.check;
-    client.makeUnaryRequest(path, requestSerialize, responseDeserialize, { service: '' }, (error) => {
-      const cause = /Last error: (?:Error: )?(.*?)\.? Resolution note:/.exec(error?.details ?? '')?.[1];
-      this.fail(cause ?? 'the handshake has failed');
-    });
+  /** The store cannot be the cause as long as no byte was relayed. */
+  private failInHandshake(problem: ConnectionProblem): void {
+    this.fail(this.local === undefined ? NO_RELAY : problem);
   }
 
   private relay(local: Socket): void {

@@ -11,7 +11,7 @@ import { startStoreServer } from '#server/grpc/serve/serve';
 
 const handlers = { calls: { rawPut: async () => RawPutResponse.create() }, receive: () => undefined };
 
-test('a failed attempt names its cause, and the address of the store instead of that of the relay', async () => {
+test('a failed attempt names its cause', async () => {
   const authority = new TestAuthority();
   const server = await startStoreServer({
     listen: '127.0.0.1:0',
@@ -25,8 +25,8 @@ test('a failed attempt names its cause, and the address of the store instead of 
   };
   const ofCertificate = await problem().finally(() => server.stop());
   expect([ofCertificate, await problem().finally(() => authority.remove())]).toEqual([
-    expect.stringContaining("IP: 127.0.0.1 is not in the cert's list: 127.0.0.2"),
-    `connect ECONNREFUSED ${server.address}`,
+    { kind: 'tls', reason: expect.stringContaining('not for this address, but for IP Address:127.0.0.2') },
+    { kind: 'stopped', reason: 'nothing listens there' },
   ]);
 });
 

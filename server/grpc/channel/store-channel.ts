@@ -1,4 +1,6 @@
-import { NO_ANSWER, RelayedConnection, type StoreTarget } from './relayed-connection';
+import type { ConnectionProblem } from '#cluster/client/connection-problem';
+import { withTimeout } from './deadline';
+import { RelayedConnection, type StoreTarget } from './relayed-connection';
 
 /**
  * The delay after a failed attempt to connect, in milliseconds. It doubles up to the maximum, which is short: a store
@@ -12,7 +14,7 @@ const BACKOFF_MS = { min: 100, max: 1_000 };
  */
 export class StoreChannel {
   /** Why the last attempt has failed; `undefined` if it has succeeded, or if none has ended yet. */
-  problem: string | undefined;
+  problem: ConnectionProblem | undefined;
   private connection: RelayedConnection | undefined;
   private attempt: Promise<RelayedConnection | undefined> | undefined;
   private backoffMs = BACKOFF_MS.min;
@@ -47,12 +49,15 @@ export class StoreChannel {
    * @returns `undefined` if an attempt was refused, or after `timeoutMs` milliseconds
    */
   async connectWithin(timeoutMs: number): Promise<RelayedConnection | undefined> {
-    const deadline = performance.now() + timeoutMs;
-    for (let leftMs = timeoutMs; leftMs > 0; leftMs = deadline - performance.now()) {
-      const connection = this.current ?? (await withTimeout(this.connect(), leftMs, undefined));
-      if (connection !== undefined || this.isDown) return connection;
-    }
-    return undefined;
+    if (this.current !== undefined) return this.current;
+    let isWanted = true;
+    const repeat = async (): Promise<RelayedConnection | undefined> => {
+      for (;;) {
+        const connection = await this.connect();
+        if (connection !== undefined || this.isDown || !isWanted) return connection;
+      }
+    };
+    return withTimeout(repeat(), timeoutMs, undefined).finally(() => (isWanted = false));
   }
 
   /** Keeps the connection open until `release`, even after `close`, so that a call in flight can complete. */
@@ -75,24 +80,16 @@ export class StoreChannel {
       this.connection = new RelayedConnection(this.target);
       this.problem = await this.connection.attempt;
     } catch (error) {
-      this.problem = (error as Error).message;
+      this.problem = { kind: 'address', reason: (error as Error).message };
     }
     if (this.problem === undefined && this.current !== undefined) {
       this.backoffMs = BACKOFF_MS.min;
       return this.current;
     }
     // An attempt without an answer has waited long enough.
-    if (this.problem === NO_ANSWER) return undefined;
+    if (this.problem?.kind === 'silent') return undefined;
     this.retryAt = performance.now() + this.backoffMs;
     this.backoffMs = Math.min(BACKOFF_MS.max, 2 * this.backoffMs);
     return undefined;
   }
-}
-
-/** Waits for a shared call, but only as long as this caller's own timeout allows. Then the result is `late`. */
-export function withTimeout<Result>(call: Promise<Result>, timeoutMs: number, late: Result): Promise<Result> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(resolve, timeoutMs, late);
-    void call.then(resolve, reject).finally(() => clearTimeout(timer));
-  });
 }

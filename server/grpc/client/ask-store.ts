@@ -1,63 +1,55 @@
-import { Metadata, type MethodDefinition, type ServiceError, status } from '@grpc/grpc-js';
-import { Unavailable } from '#kit/unavailable';
-import { connectionProblem, SILENT_STORE } from '#server/grpc/connection-problem';
-import { NO_ANSWER } from '#server/grpc/channel/relayed-connection';
-import { StoreChannel } from '#server/grpc/channel/store-channel';
-import type { Security } from '#server/grpc/security';
-import { isWrongStore, type StoreOfCluster } from '#server/grpc/check-identity';
+import type { MethodDefinition } from '@grpc/grpc-js';
 
-/** Another store than the wanted one has answered. */
-export class WrongStore extends Unavailable {}
+import type { ConnectionProblem } from '#cluster/client/connection-problem';
+import { callProblem, CLOSED, SILENT } from '#server/grpc/channel/causes';
+import { withTimeout } from '#server/grpc/channel/deadline';
+import type { RelayedConnection, StoreTarget } from '#server/grpc/channel/relayed-connection';
+import { StoreChannel } from '#server/grpc/channel/store-channel';
+import type { Outcome } from '#server/grpc/grpc-adapters';
+import { type CallError, LATE } from './command-stream';
+
+/** The default timeout for connecting to a store, and for its answer, in milliseconds. */
+export const ASK_TIMEOUT_MS = 2_000;
 
 /**
  * Sends one request to one store, on a new connection.
- * @param wanted the store that must answer. Default: any
  * @param signal ends the attempt early
- * @throws Unavailable if there is no response; the message names the store and the cause. It can be a `WrongStore`
  */
 export async function askStore<Request, Response>(
-  address: string,
-  security: Security | undefined,
-  { path, requestSerialize, responseDeserialize }: MethodDefinition<Request, Response>,
+  target: StoreTarget,
+  method: MethodDefinition<Request, Response>,
   request: Request,
-  wanted?: StoreOfCluster,
-  timeoutMs = 2_000,
+  timeoutMs = ASK_TIMEOUT_MS,
   signal?: AbortSignal,
-): Promise<Response> {
-  const channel = new StoreChannel({ address, security, wanted });
+): Promise<Outcome<Response, ConnectionProblem>> {
+  const channel = new StoreChannel(target);
   const close = (): void => channel.close();
   signal?.addEventListener('abort', close);
   try {
     const connection = await channel.connectWithin(timeoutMs);
-    signal?.throwIfAborted();
-    if (connection === undefined)
-      throw new Unavailable(`no connection to the store at ${address}: ${await diagnose(channel, timeoutMs, signal)}`);
-    return await new Promise<Response>((resolve, reject) => {
-      const answer = (error: ServiceError | null, response?: Response): void => {
-        if (error === null) return resolve(response!);
-        if (isWrongStore(error)) return reject(new WrongStore(error.details));
-        reject(new Unavailable(`the store at ${address} refuses the request: ${error.details || status[error.code]}`));
-      };
-      connection.client.makeUnaryRequest(
-        path,
-        requestSerialize,
-        responseDeserialize,
-        request,
-        new Metadata(),
-        { deadline: Date.now() + timeoutMs },
-        answer,
-      );
-    });
+    if (connection === undefined) return { error: channel.problem ?? SILENT };
+    if (!connection.isOpen) return { error: CLOSED };
+    const outcome = await callWithin(connection, method, request, timeoutMs);
+    return 'error' in outcome ? { error: callProblem(outcome.error) } : outcome;
   } finally {
     signal?.removeEventListener('abort', close);
     close();
   }
 }
 
-async function diagnose({ problem, target }: StoreChannel, timeoutMs: number, signal?: AbortSignal): Promise<string> {
-  // A second connection could succeed after a handshake that was only slow, and would then suggest a wrong cause.
-  if (problem === undefined || problem === NO_ANSWER) return SILENT_STORE;
-  const found = await connectionProblem(target.address, target.security, timeoutMs, signal);
-  if (found !== undefined) return found;
-  return target.security === undefined ? 'its connections may be encrypted: see --ca and --token-file' : problem;
+/** Makes a unary call. It has no deadline of gRPC, because that would also count a pause of this process. */
+export async function callWithin<Request, Response>(
+  { client }: RelayedConnection,
+  { path, requestSerialize, responseDeserialize }: MethodDefinition<Request, Response>,
+  request: Request,
+  timeoutMs: number,
+): Promise<Outcome<Response, CallError>> {
+  let end!: (outcome: Outcome<Response, CallError>) => void;
+  const ended = new Promise<Outcome<Response, CallError>>((resolve) => (end = resolve));
+  const call = client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, (error, response) =>
+    end(error === null ? { response: response! } : { error }),
+  );
+  const outcome = await withTimeout(ended, timeoutMs, undefined);
+  if (outcome === undefined) call.cancel();
+  return outcome ?? { error: LATE };
 }

@@ -36,7 +36,7 @@ async function serve(rawGet: (key: string) => Promise<string>): Promise<void> {
 /** Connects in advance, because on a busy machine connecting can exceed a call's connect timeout. */
 async function connect(): Promise<void> {
   connection = new GrpcConnection(new Map([[1, server.address]]));
-  await connection.reachesAny(MINUTE);
+  await connection.reach(MINUTE);
 }
 
 test('each of many requests gets its own answer, in whatever order the store answers', async () => {

@@ -1,10 +1,12 @@
 import { type ClientDuplexStream, type ServiceError, status } from '@grpc/grpc-js';
+import type { ConnectionProblem } from '#cluster/client/connection-problem';
 import { TinyKvService } from '#cluster/services/gen/tinykvpb';
 import { AnswerBatch, CommandBatch } from '#kit/wire/kvrpc';
 import { BatchWriter } from '#server/grpc/batch-writer';
-import { NO_ANSWER, type RelayedConnection } from '#server/grpc/channel/relayed-connection';
+import { NO_ANSWER } from '#server/grpc/channel/causes';
+import type { RelayedConnection } from '#server/grpc/channel/relayed-connection';
 import { SILENCE_MS } from '#server/grpc/channel/silence-watch';
-import { withTimeout } from '#server/grpc/channel/store-channel';
+import { withTimeout } from '#server/grpc/channel/deadline';
 import { encodeMessage } from '#server/grpc/encode-message';
 import { type FrameSocket, LARGE_FRAME_BYTES } from '#server/grpc/frames/frame-socket';
 import { askingForFrames, moveToFrames } from '#server/grpc/frames/move-to-frames';
@@ -16,6 +18,8 @@ export interface CallError {
   readonly details: string;
   /** Set if the request has certainly not left the client. */
   readonly isUnsent?: boolean;
+  /** Set if there was no connection. */
+  readonly problem?: ConnectionProblem;
 }
 
 const ENDED = { code: status.UNAVAILABLE, details: 'the store has ended the connection' };

@@ -11,7 +11,7 @@ import { bytesOf } from '#kit/bytes';
 import { NotImplemented } from '#kit/errors';
 import { Unavailable } from '#kit/unavailable';
 import { RawPutRequest, RawPutResponse, RawScanRequest, RawScanResponse } from '#kit/wire/kvrpc';
-import { type CallFailure, GrpcConnection } from './grpc-connection';
+import { GrpcConnection } from './grpc-connection';
 import { MAX_MESSAGE_BYTES, MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
 import type { RunningServer } from '#server/grpc/serve/run-server';
 import { startStoreServer } from '#server/grpc/serve/serve';
@@ -23,15 +23,13 @@ const request = RawPutRequest.create({ key: bytesOf('key'), value: bytesOf('valu
 
 let server: RunningServer;
 let connection: GrpcConnection;
-let failures: CallFailure[];
 
 async function serve(rawPut: RawCalls['rawPut'], others: Partial<RawCalls> = {}): Promise<void> {
   server = await startStoreServer({
     listen: '127.0.0.1:0',
     handlers: { calls: { ...others, rawPut }, receive: () => undefined },
   });
-  failures = [];
-  connection = new GrpcConnection(new Map([[1, server.address]]), (failure) => failures.push(failure));
+  connection = new GrpcConnection(new Map([[1, server.address]]));
 }
 
 /**
@@ -39,7 +37,11 @@ async function serve(rawPut: RawCalls['rawPut'], others: Partial<RawCalls> = {})
  */
 async function serveConnected(...handlers: Parameters<typeof serve>): Promise<void> {
   await serve(...handlers);
-  await connection.reachesAny(HOUR);
+  await connection.reach(HOUR);
+}
+
+function failure(outcome: string, kind: string, reason: string): object {
+  return { kind: outcome, problems: [{ kind, reason, storeId: 1, address: server.address }] };
 }
 
 afterEach(async () => {
@@ -53,14 +55,14 @@ test('an answer is answered', async () => {
     kind: 'answered',
     response: RawPutResponse.create(),
   });
-  expect(failures).toEqual([]);
 });
 
 test('a call to a store that cannot be connected to is refused', async () => {
   await serve(() => Promise.resolve(RawPutResponse.create()));
   await server.stop();
-  expect(await connection.call(1, 'rawPut', request, HOUR)).toEqual({ kind: 'refused' });
-  expect(failures).toEqual([{ storeId: 1, address: server.address, reason: 'connection failed' }]);
+  expect(await connection.call(1, 'rawPut', request, HOUR)).toEqual(
+    failure('refused', 'stopped', 'nothing listens there'),
+  );
 });
 
 test('a call to a store that nobody knows is refused', async () => {
@@ -83,8 +85,11 @@ test('one store that can be connected to is enough, also where another one stand
     ]),
   );
   try {
-    expect(await withoutWaiting(connection.reachesAny(HOUR))).toBe(true);
-    expect(await withoutWaiting(connection.call(1, 'rawPut', request, HOUR))).toEqual({ kind: 'refused' });
+    expect(await withoutWaiting(connection.reach(HOUR))).toBeUndefined();
+    expect(await withoutWaiting(connection.call(1, 'rawPut', request, HOUR))).toMatchObject({
+      kind: 'refused',
+      problems: [{ kind: 'silent' }],
+    });
   } finally {
     for (const socket of sockets) socket.destroy();
     still.close();
@@ -94,13 +99,12 @@ test('one store that can be connected to is enough, also where another one stand
 test('nobody there is noticed', async () => {
   await serve(() => Promise.resolve(RawPutResponse.create()));
   await server.stop();
-  expect(await withoutWaiting(connection.reachesAny(HOUR))).toBe(false);
+  expect(await withoutWaiting(connection.reach(HOUR))).toMatchObject([{ kind: 'stopped' }]);
 });
 
 test('a call that gets no answer in time is unknown', async () => {
   await serveConnected(() => new Promise(() => undefined));
-  expect(await connection.call(1, 'rawPut', request, 100)).toEqual({ kind: 'unknown' });
-  expect(failures).toMatchObject([{ storeId: 1, reason: 'no answer in time' }]);
+  expect(await connection.call(1, 'rawPut', request, 100)).toEqual(failure('unknown', 'silent', 'no answer in time'));
 });
 
 test('calls on one stream time out one by one, in the order of their deadlines', async () => {
@@ -118,15 +122,15 @@ test('a call whose store stops before it answers is unknown', async () => {
     void server.stop();
     return new Promise(() => undefined);
   });
-  expect(await withoutWaiting(connection.call(1, 'rawPut', request, HOUR))).toEqual({ kind: 'unknown' });
   // The store closed the stream explicitly, so the client did not have to wait for a keepalive ping to fail.
-  expect(failures).toMatchObject([{ reason: 'UNAVAILABLE: the store has ended the connection' }]);
+  expect(await withoutWaiting(connection.call(1, 'rawPut', request, HOUR))).toEqual(
+    failure('unknown', 'interrupted', 'the store has ended the connection'),
+  );
 });
 
 test('a call of which the store itself does not know the outcome is unknown', async () => {
   await serveConnected(() => Promise.reject(new Unavailable('passed by')));
-  expect(await connection.call(1, 'rawPut', request, HOUR)).toEqual({ kind: 'unknown' });
-  expect(failures).toMatchObject([{ reason: 'UNAVAILABLE: passed by' }]);
+  expect(await connection.call(1, 'rawPut', request, HOUR)).toEqual(failure('unknown', 'interrupted', 'passed by'));
 });
 
 test('a store whose code is not written yet is RequestRefused, with the words of the stub', async () => {
@@ -156,7 +160,6 @@ test('a request that is too large for the connection is refused with the limit, 
       new RegExp(`the request has \\d+ bytes; the maximum is ${MAX_STORE_MESSAGE_BYTES}$`),
     ) as string,
   });
-  expect(failures).toEqual([]);
 });
 
 test('a response that is too large is ResponseTooLarge, not a read without an answer', async () => {
@@ -171,8 +174,8 @@ test('concurrent calls on a new connection share one check of the identity', asy
   const cluster = new ClusterIdentity('a cluster');
   const calls = { rawPut: () => Promise.resolve(RawPutResponse.create()) };
   server = await startStoreServer({ listen: '127.0.0.1:0', handlers: { calls, receive: () => undefined } });
-  connection = new GrpcConnection(new Map([[1, server.address]]), undefined, undefined, cluster);
-  await connection.reachesAny(HOUR).catch(() => undefined);
+  connection = new GrpcConnection(new Map([[1, server.address]]), undefined, cluster);
+  await connection.reach(HOUR);
   const checks = jest.spyOn(Client.prototype, 'makeUnaryRequest');
   await Promise.allSettled(Array.from({ length: 100 }, () => connection.call(1, 'rawPut', request, HOUR)));
   expect(checks).toHaveBeenCalledTimes(1);

@@ -1,27 +1,19 @@
 import { status } from '@grpc/grpc-js';
+import type { AddressProblem } from '#cluster/client/connection-problem';
 import { NotOffered, RequestRefused, ResponseTooLarge } from '#cluster/client/request-refused';
 import type { CallResult, StoreConnection } from '#cluster/client/store-connection';
 import { StoreDirectory } from '#cluster/members/store-directory';
 import type { MessageCodec } from '#cluster/services/method-table';
 import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
-import { NO_ANSWER } from '#server/grpc/channel/relayed-connection';
+import { callProblem, CLOSED, refusalOfCaller } from '#server/grpc/channel/causes';
 import { encodeMessage } from '#server/grpc/encode-message';
 import type { CallError } from './command-stream';
-import { KnownStore, NOT_CONNECTED } from './known-store';
+import { KnownStore } from './known-store';
+import { reachAny } from './reach-any';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
 import type { Security } from '#server/grpc/security';
 import type { ClusterIdentity } from '#cluster/cluster-identity';
-import { isWrongStore, WRONG_CLUSTER } from '#server/grpc/check-identity';
-
-/** A call without an answer, and the reason in human-readable form. */
-export interface CallFailure {
-  readonly storeId: number;
-  readonly address: string;
-  readonly reason: string;
-}
-
-/** The statuses of a request that had no effect, and that every other store would reject too. */
-const REFUSALS: readonly status[] = [status.INVALID_ARGUMENT, status.UNAUTHENTICATED, WRONG_CLUSTER];
+import { isWrongStore } from '#server/grpc/check-identity';
 
 /**
  * A client's connections to stores over gRPC: one per store, opened at its first call.
@@ -37,13 +29,11 @@ export class GrpcConnection implements StoreConnection {
 
   /**
    * @param stores the known stores, or the fixed address of each store by its id: `host:port`
-   * @param failed called for each call without a response
    * @param security the cluster's credentials, if it uses TLS
    * @param cluster the cluster whose stores must answer. Default: nothing is checked
    */
   constructor(
     stores: StoreDirectory | ReadonlyMap<number, string>,
-    private readonly failed: (failure: CallFailure) => void = () => undefined,
     private readonly security?: Security,
     private readonly cluster?: ClusterIdentity,
   ) {
@@ -75,13 +65,15 @@ export class GrpcConnection implements StoreConnection {
     const outcome = await known.send({ method, request: encode(method, request), calledAt, timeoutMs, maxMs });
     if (!('error' in outcome)) return { kind: 'answered', response: outcome.response };
     if (outcome.error.code === status.UNIMPLEMENTED) throw new NotOffered(outcome.error.details);
-    if (REFUSALS.includes(outcome.error.code)) throw new RequestRefused(refusalOf(outcome.error, address));
+    if (outcome.error.code === status.INVALID_ARGUMENT) throw new RequestRefused(outcome.error.details);
+    const refusal = refusalOfCaller(outcome.error, address);
+    if (refusal !== undefined) throw refusal;
     if (STORE_METHODS[method].isRepeatable && isTooLarge(outcome.error))
       throw new ResponseTooLarge(
         `InvalidArgument: the response is larger than ${MAX_STORE_MESSAGE_BYTES} bytes: request less at once`,
       );
-    this.failed({ storeId, address, reason: reasonOf(outcome.error) });
-    return { kind: outcome.error.isUnsent === true || isWrongStore(outcome.error) ? 'refused' : 'unknown' };
+    const problems = [{ ...(outcome.error.problem ?? callProblem(outcome.error)), storeId, address }];
+    return { kind: outcome.error.isUnsent === true || isWrongStore(outcome.error) ? 'refused' : 'unknown', problems };
   }
 
   private open(storeId: number, address: string): KnownStore {
@@ -98,27 +90,16 @@ export class GrpcConnection implements StoreConnection {
     return known;
   }
 
-  /**
-   * Whether any store can be reached. Completes as soon as one can, or after `timeoutMs` milliseconds.
-   * @throws RequestRefused if only wrong stores answer
-   */
-  async reachesAny(timeoutMs: number): Promise<boolean> {
-    const attempts = this.directory.ids().map(async (storeId) => {
-      const store = await this.connect(storeId);
-      const connection = await store?.channel.connectWithin(timeoutMs);
-      if (connection?.isOpen !== true) throw new Error('not this one');
-      const problem = await store!.identityProblem(connection, timeoutMs);
-      if (problem !== undefined && isWrongStore(problem)) throw new RequestRefused(problem.details);
-    });
-    // Does not wait for slow stores after one was reached.
-    return Promise.any(attempts).then(
-      () => true,
-      ({ errors }: AggregateError) => {
-        const refusal = errors.find((error): error is RequestRefused => error instanceof RequestRefused);
-        if (refusal !== undefined) throw refusal;
-        return false;
+  /** Waits until one store accepts this client: see `reachAny`. @returns `undefined`, or the problem of each store */
+  reach(timeoutMs: number): Promise<AddressProblem[] | undefined> {
+    const candidates = this.directory.ids().map((storeId) => ({
+      address: this.directory.get(storeId)!,
+      attempt: async () => {
+        const store = await this.connect(storeId);
+        return store === undefined ? CLOSED : store.attempt(timeoutMs);
       },
-    );
+    }));
+    return reachAny(candidates, timeoutMs);
   }
 
   /** Closes the connections. Calls in flight still complete. */
@@ -148,14 +129,4 @@ function encode<Method extends keyof StoreMethods>(method: Method, request: Stor
  */
 function isTooLarge({ code, details }: CallError): boolean {
   return code === status.RESOURCE_EXHAUSTED && details.includes('larger than');
-}
-
-function refusalOf({ code, details }: CallError, address: string): string {
-  return code === status.UNAUTHENTICATED ? `the store at ${address} says that ${details}` : details;
-}
-
-function reasonOf(error: CallError): string {
-  const { code, details } = error;
-  if (error === NOT_CONNECTED || isWrongStore(error)) return details;
-  return code === status.DEADLINE_EXCEEDED ? NO_ANSWER : `${status[code]}: ${details}`;
 }

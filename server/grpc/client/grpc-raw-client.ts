@@ -4,7 +4,7 @@ import type { KeyValue } from '#kit/engine';
 import type { RegionError } from '#kit/wire/error';
 import { RawDeleteRequest, RawGetRequest, RawPutRequest, RawScanRequest } from '#kit/wire/kvrpc';
 import type { RawGetResponse, RawScanResponse } from '#kit/wire/kvrpc';
-import { NO_ANSWER } from '#server/grpc/channel/relayed-connection';
+import { NO_ANSWER } from '#server/grpc/channel/causes';
 import { StoreChannel } from '#server/grpc/channel/store-channel';
 import { MESSAGE_LIMITS } from '#server/grpc/limits';
 
@@ -93,7 +93,7 @@ export class GrpcRawClient {
 /** The error that grpc-js would give for a call without a connection. */
 function connectionError({ isDown, problem }: StoreChannel): ServiceError {
   const code = isDown ? status.UNAVAILABLE : status.DEADLINE_EXCEEDED;
-  const details = `no connection: ${problem ?? (isDown ? 'the client is closed' : NO_ANSWER)}`;
+  const details = `no connection: ${problem?.reason ?? (isDown ? 'the client is closed' : NO_ANSWER)}`;
   return Object.assign(new Error(`${code} ${status[code]}: ${details}`), { code, details, metadata: new Metadata() });
 }
 

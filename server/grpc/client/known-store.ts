@@ -1,14 +1,18 @@
 import { Metadata, status } from '@grpc/grpc-js';
 
+import type { ConnectionProblem } from '#cluster/client/connection-problem';
 import { SingleFlight } from '#cluster/client/single-flight';
 import { HealthService } from '#cluster/services/gen/health';
 import { STORE_METHODS, type StoreMethods } from '#cluster/services/store-methods';
 import { copyBytes } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#server/grpc/batch-writer';
 import type { RelayedConnection, StoreTarget } from '#server/grpc/channel/relayed-connection';
-import { StoreChannel, withTimeout } from '#server/grpc/channel/store-channel';
+import { callProblem, CLOSED, SILENT } from '#server/grpc/channel/causes';
+import { withTimeout } from '#server/grpc/channel/deadline';
+import { StoreChannel } from '#server/grpc/channel/store-channel';
 import { STORE_SERVICE } from '#server/grpc/client-methods';
 import type { Outcome } from '#server/grpc/grpc-adapters';
+import { callWithin } from './ask-store';
 import { type CallError, type CallTimeouts, CommandStream, LATE, replicationMs } from './command-stream';
 
 /**
@@ -17,7 +21,9 @@ import { type CallError, type CallTimeouts, CommandStream, LATE, replicationMs }
  */
 const CONNECT_TIMEOUT_MS = 1_000;
 
-export const NOT_CONNECTED = { code: status.UNAVAILABLE, details: 'connection failed', isUnsent: true };
+function notConnected(problem: ConnectionProblem): CallError {
+  return { code: status.UNAVAILABLE, details: problem.reason, isUnsent: true, problem };
+}
 
 /** An encoded request. Its timeouts count from `calledAt`, a value of `performance.now()`. */
 export interface StoreCall extends CallTimeouts {
@@ -39,16 +45,12 @@ export class KnownStore {
     this.channel = new StoreChannel(target);
   }
 
-  /** Makes a call without an effect, to find out who answers. Returns an error for a wrong store or no answer. */
-  async identityProblem({ client, target }: RelayedConnection, timeoutMs: number): Promise<CallError | undefined> {
-    if (target.wanted === undefined) return undefined;
-    const { path, requestSerialize, responseDeserialize } = HealthService.check;
-    const options = { deadline: Date.now() + timeoutMs };
-    return new Promise((resolve) => {
-      client.makeUnaryRequest(path, requestSerialize, responseDeserialize, { service: '' }, options, (error) =>
-        resolve(error === null || error.code === status.UNIMPLEMENTED ? undefined : error),
-      );
-    });
+  /** Makes one attempt to connect, and checks that the store accepts this client. @returns `undefined` if it does */
+  async attempt(timeoutMs: number): Promise<ConnectionProblem | undefined> {
+    const connection = await this.channel.connect();
+    if (connection?.isOpen !== true) return this.channel.problem ?? CLOSED;
+    const error = await identityError(connection, timeoutMs);
+    return error && callProblem(error);
   }
 
   /** Sends a request: on a shared stream. A large one is a unary call if there are no frames. */
@@ -61,7 +63,7 @@ export class KnownStore {
         if ('error' in opened) return opened;
         connection = opened.response;
       }
-      if (!connection.isOpen) return { error: NOT_CONNECTED };
+      if (!connection.isOpen) return { error: notConnected(CLOSED) };
       const isLarge = call.request.length > MAX_BATCH_BYTES;
       const stream = this.streamOf(connection, isLarge ? 'large' : 'small');
       // On gRPC, a store takes only 64 KiB per round trip. So a large request waits for the frames, which have no
@@ -95,12 +97,13 @@ export class KnownStore {
    */
   private async open(call: StoreCall): Promise<Outcome<RelayedConnection, CallError>> {
     const connection = await this.channel.connectWithin(Math.min(timeLeft(call).timeoutMs, CONNECT_TIMEOUT_MS));
-    if (connection?.isOpen !== true) return { error: NOT_CONNECTED };
+    if (connection === undefined) return { error: notConnected(this.channel.problem ?? SILENT) };
+    if (!connection.isOpen) return { error: notConnected(CLOSED) };
     const { timeoutMs } = timeLeft(call);
-    const check = this.identifying.run(connection, () => this.identityProblem(connection, timeoutMs));
+    const check = this.identifying.run(connection, () => identityError(connection, timeoutMs));
     const error = await withTimeout(check, timeoutMs, LATE);
     if (error !== undefined) return { error: { code: error.code, details: error.details, isUnsent: true } };
-    if (connection !== this.channel.current) return { error: NOT_CONNECTED };
+    if (connection !== this.channel.current) return { error: notConnected(CLOSED) };
     if (connection !== this.identified) this.closeStreams();
     this.identified = connection;
     return { response: connection };
@@ -118,13 +121,20 @@ export class KnownStore {
   }
 }
 
+/** Makes a call without an effect, to find out who answers. Returns an error for a refusal, or for no answer. */
+async function identityError(connection: RelayedConnection, timeoutMs: number): Promise<CallError | undefined> {
+  if (connection.target.wanted === undefined) return undefined;
+  const outcome = await callWithin(connection, HealthService.check, { service: '' }, timeoutMs);
+  return 'error' in outcome && outcome.error.code !== status.UNIMPLEMENTED ? outcome.error : undefined;
+}
+
 function timeLeft({ calledAt, timeoutMs, maxMs }: StoreCall): CallTimeouts {
   const passedMs = performance.now() - calledAt;
   return { timeoutMs: Math.max(1, timeoutMs - passedMs), maxMs: Math.max(1, maxMs - passedMs) };
 }
 
 async function sendUnary(connection: RelayedConnection, call: StoreCall): Promise<Outcome<object, CallError>> {
-  if (!connection.isOpen) return { error: NOT_CONNECTED };
+  if (!connection.isOpen) return { error: notConnected(CLOSED) };
   const { path, responseDeserialize } = STORE_SERVICE[call.method]!;
   const { timeoutMs, maxMs } = timeLeft(call);
   const options = { deadline: Date.now() + Math.min(maxMs, timeoutMs + replicationMs(call.request)) };

@@ -3,17 +3,17 @@ import { Discovery, type DiscoveryOptions, REFRESH_MS } from '#cluster/members/d
 import { SchedulerSearch } from '#cluster/members/scheduler-search';
 import { StoreDirectory } from '#cluster/members/store-directory';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
-import { RequestRefused } from '#cluster/client/request-refused';
+import { type ConnectionProblem, Unreachable } from '#cluster/client/connection-problem';
 import { Unavailable } from '#kit/unavailable';
 import type { RequestHeader } from '#kit/wire/scheduler';
 import type { FrameSocket } from '#server/grpc/frames/frame-socket';
 import { askingForFrames, moveToFrames } from '#server/grpc/frames/move-to-frames';
-import { NO_ANSWER, type RelayedConnection } from '#server/grpc/channel/relayed-connection';
+import { callProblem, CLOSED, refusalOfCaller, SILENT } from '#server/grpc/channel/causes';
+import type { RelayedConnection, StoreTarget } from '#server/grpc/channel/relayed-connection';
 import { StoreChannel } from '#server/grpc/channel/store-channel';
 import { SCHEDULER_SERVICE } from '#server/grpc/scheduler-service';
 import type { Security } from '#server/grpc/security';
 import type { ClusterIdentity } from '#cluster/cluster-identity';
-import { WRONG_CLUSTER } from '#server/grpc/check-identity';
 
 export interface SchedulerConnectionOptions extends Partial<DiscoveryOptions> {
   /** The cluster's credentials, if it uses TLS. */
@@ -107,34 +107,35 @@ class Member {
   private readonly channel: StoreChannel;
   private readonly streams = new Map<string, RequestStream>();
 
-  constructor(
-    storeId: number,
-    private readonly address: string,
-    security: Security | undefined,
-    cluster: ClusterIdentity | undefined,
-  ) {
+  constructor(storeId: number, address: string, security: Security | undefined, cluster: ClusterIdentity | undefined) {
     this.channel = new StoreChannel({ address, security, wanted: cluster && { cluster, storeId } });
   }
 
   async call(method: string, request: object, timeoutMs: number): Promise<object> {
     const connection = await this.channel.connectWithin(Math.min(timeoutMs, CONNECT_TIMEOUT_MS));
-    if (connection?.isOpen !== true) throw new Unavailable(`the scheduler at ${this.address} cannot be reached`);
+    if (connection === undefined) throw unreachable(this.channel.target, this.channel.problem ?? SILENT);
+    if (!connection.isOpen) throw unreachable(connection.target, CLOSED);
     return SCHEDULER_SERVICE[method]!.requestStream
       ? this.onStream(connection, method, request, timeoutMs)
       : this.unary(connection, method, request, timeoutMs);
   }
 
   close(): void {
-    for (const stream of this.streams.values()) stream.end('the connection was closed');
+    for (const stream of this.streams.values()) stream.end();
     this.channel.close();
   }
 
-  private unary({ client }: RelayedConnection, method: string, request: object, timeoutMs: number): Promise<object> {
+  private unary(
+    { client, target }: RelayedConnection,
+    method: string,
+    request: object,
+    timeoutMs: number,
+  ): Promise<object> {
     const { path, requestSerialize, responseDeserialize } = SCHEDULER_SERVICE[method]!;
     const deadline = Date.now() + timeoutMs;
     return new Promise((resolve, reject) => {
       const answer = (error: ServiceError | null, response?: object): void =>
-        error ? reject(errorOf(error, this.address)) : resolve(response!);
+        error ? reject(errorOf(error, target)) : resolve(response!);
       client.makeUnaryRequest(
         path,
         requestSerialize,
@@ -171,8 +172,10 @@ class RequestStream {
   private readonly stream: ClientDuplexStream<object, object>;
   private readonly encode: (request: object) => Buffer;
   private frames: FrameSocket | undefined;
+  private readonly target: StoreTarget;
 
   constructor({ client, target }: RelayedConnection, method: string) {
+    this.target = target;
     const { path, requestSerialize, responseDeserialize } = SCHEDULER_SERVICE[method]!;
     this.stream = client.makeBidiStreamRequest(
       path,
@@ -183,9 +186,7 @@ class RequestStream {
     );
     this.encode = requestSerialize;
     this.stream.on('data', (response: object) => this.waiting.shift()?.resolve(response));
-    this.stream
-      .on('error', (error: ServiceError) => this.end(error.details, errorOf(error, target.address)))
-      .on('end', () => this.end('the stream ended'));
+    this.stream.on('error', (error: ServiceError) => this.end(errorOf(error, target))).on('end', () => this.end());
     void moveToFrames(this.stream, target, (frames) => {
       if (this.isOver) return frames.destroy();
       this.frames = frames;
@@ -193,7 +194,7 @@ class RequestStream {
         const response = responseDeserialize(payload);
         this.waitingForFrames.shift()?.resolve(response);
       };
-      frames.on('close', () => this.end('the connection was closed'));
+      frames.on('close', () => this.end());
     });
   }
 
@@ -217,10 +218,10 @@ class RequestStream {
     }
   }
 
-  end(reason: string, error?: Error): void {
+  end(error: Error = unreachable(this.target, CLOSED)): void {
     if (this.isOver) return;
     this.isOver = true;
-    this.rejectAll(reason, error);
+    this.rejectAll(error);
     this.stream.cancel();
     this.frames?.destroy();
   }
@@ -231,20 +232,24 @@ class RequestStream {
    */
   private timeOut(): void {
     const oldest = this.waiting[0] ?? this.waitingForFrames[0];
-    if (oldest !== undefined && performance.now() - oldest.sentAt >= STUCK_MS) this.end(NO_ANSWER);
-    else this.rejectAll(NO_ANSWER);
+    const error = unreachable(this.target, SILENT);
+    if (oldest !== undefined && performance.now() - oldest.sentAt >= STUCK_MS) this.end(error);
+    else this.rejectAll(error);
   }
 
-  private rejectAll(reason: string, cause?: Error): void {
-    const isRefusal = cause !== undefined && !(cause instanceof Unavailable);
-    const error = isRefusal ? cause : new Unavailable(`the scheduler does not answer: ${reason}`);
+  private rejectAll(error: Error): void {
     for (const { reject } of [...this.waiting, ...this.waitingForFrames]) reject(error);
   }
 }
 
 /** Converts a gRPC error. Most statuses become `Unavailable`, so that another store is tried. */
-function errorOf({ code, details }: ServiceError, address: string): Error {
-  if (code === WRONG_CLUSTER) return new RequestRefused(details);
-  if (code === status.UNAUTHENTICATED) return new RequestRefused(`the store at ${address} says that ${details}`);
-  return code === status.INVALID_ARGUMENT ? new Error(`scheduler: ${details}`) : new Unavailable(details);
+function errorOf(error: ServiceError, target: StoreTarget): Error {
+  if (error.code === status.INVALID_ARGUMENT) return new Error(`scheduler: ${error.details}`);
+  // A store that is not the scheduler says so with this status, and has no problem.
+  if (error.code === status.UNAVAILABLE) return new Unavailable(`the scheduler does not answer: ${error.details}`);
+  return refusalOfCaller(error, target.address) ?? unreachable(target, callProblem(error));
+}
+
+function unreachable({ address, wanted }: StoreTarget, problem: ConnectionProblem): Unreachable {
+  return new Unreachable('the scheduler does not answer', [{ ...problem, address, storeId: wanted?.storeId }]);
 }

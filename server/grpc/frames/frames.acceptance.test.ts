@@ -42,12 +42,12 @@ async function started(security?: Security) {
     },
   });
   const stores = new Map([[1, server.address]]);
-  const connection = new GrpcConnection(stores, undefined, security && authority.security());
+  const connection = new GrpcConnection(stores, security && authority.security());
   ends.push(
     () => server.stop(),
     () => connection.close(),
   );
-  await connection.reachesAny(MINUTE);
+  await connection.reach(MINUTE);
   const get = async (key: string) => {
     const result = await connection.call(1, 'rawGet', RawGetRequest.create({ key: bytesOf(key) }), MINUTE);
     return result.kind === 'answered' ? textOf(result.response.value) : result.kind;

@@ -4,7 +4,7 @@ import type { Transport } from '#kit/transport';
 import { Unavailable } from '#kit/unavailable';
 import { MessageType } from '#kit/wire/raft';
 import type { RaftMessage } from '#kit/wire/raft-server';
-import { NO_ANSWER } from '#server/grpc/channel/relayed-connection';
+import { NO_ANSWER } from '#server/grpc/channel/causes';
 import { StoreChannel } from '#server/grpc/channel/store-channel';
 import { RaftStream } from './raft-stream';
 import type { Security } from '#server/grpc/security';

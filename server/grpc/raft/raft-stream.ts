@@ -5,11 +5,11 @@ import type { FrameSocket } from '#server/grpc/frames/frame-socket';
 import { askingForFrames, moveToFrames } from '#server/grpc/frames/move-to-frames';
 import { encodeMessage } from '#server/grpc/encode-message';
 import { asBuffer } from '#server/grpc/grpc-adapters';
-import { NO_ANSWER, type RelayedConnection } from '#server/grpc/channel/relayed-connection';
+import { callProblem, CLOSED, NO_ANSWER } from '#server/grpc/channel/causes';
+import type { RelayedConnection } from '#server/grpc/channel/relayed-connection';
 import type { StoreChannel } from '#server/grpc/channel/store-channel';
 import { metadataOf, type StoreAddress } from '#server/grpc/store-address';
 import { takeBatch } from '#server/grpc/batch-writer';
-import { isWrongStore } from '#server/grpc/check-identity';
 
 /**
  * The limits of the send queue to one store, in bytes and in messages. They hold the appends of several round trips. A
@@ -24,7 +24,7 @@ export const MAX_QUEUED_MESSAGES = 4_096;
  */
 const REOPEN_DELAY_MS = 100;
 
-/** The same after a wrong store has answered. A store never gives up, because the right one may return there. */
+/** The same after a wrong store or a refusal. A store never gives up, because the right one may return there. */
 const WRONG_STORE_DELAY_MS = 1_000;
 
 /**
@@ -89,9 +89,9 @@ export class RaftStream {
     this.isActive = true;
     const connection = await this.channel.connect();
     if (connection?.isOpen === true) return this.open(connection);
-    const { problem = 'the connection was closed' } = this.channel;
-    if (problem !== this.reported) this.report(problem);
-    this.reported = problem;
+    const { kind, reason } = this.channel.problem ?? CLOSED;
+    if (kind !== this.reported) this.report(reason);
+    this.reported = kind;
     this.reset();
   }
 
@@ -138,7 +138,8 @@ export class RaftStream {
   private ended(connection: RelayedConnection, error: ServiceError | null): void {
     this.report(connection.wasSilent || this.frames?.wasSilent === true ? NO_ANSWER : error?.details);
     this.reset();
-    const delayMs = error && isWrongStore(error) ? WRONG_STORE_DELAY_MS : REOPEN_DELAY_MS;
+    const kind = error && callProblem(error).kind;
+    const delayMs = kind === 'wrong-store' || kind === 'access' ? WRONG_STORE_DELAY_MS : REOPEN_DELAY_MS;
     this.pausedUntil = Math.max(this.pausedUntil, performance.now() + delayMs);
   }
 

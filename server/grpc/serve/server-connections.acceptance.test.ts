@@ -27,7 +27,7 @@ test('idle connections replace each other at the limit; old and new clients are 
   jest.spyOn(THIS_SYSTEM, 'connectionsMax').mockReturnValue(8);
   const server = await startStoreServer({ listen: '127.0.0.1:0', handlers });
   const [old, late] = [1, 2].map(() => new GrpcConnection(new Map([[1, server.address]])));
-  expect(await old!.reachesAny(30_000)).toBe(true);
+  expect(await old!.reach(30_000)).toBeUndefined();
   expect(await put(old!)).toBe('answered');
   const idle: Socket[] = [];
   const ended: Promise<unknown>[] = [];
@@ -38,7 +38,7 @@ test('idle connections replace each other at the limit; old and new clients are 
   }
   await Promise.all(ended.slice(0, 23));
   expect(idle.filter((socket) => socket.readable)).toHaveLength(7);
-  expect(await late!.reachesAny(30_000)).toBe(true);
+  expect(await late!.reach(30_000)).toBeUndefined();
   expect([await put(old!), await put(late!)]).toEqual(['answered', 'answered']);
   for (const client of [old!, late!]) client.close();
   for (const socket of idle) socket.destroy();
@@ -86,7 +86,7 @@ test('a handshake with a distant store continues after its timeout, so that a re
   // Only the first connection ever reaches the store.
   const toStore = await silentSocket(server.address);
   sockets[0]!.pipe(toStore).pipe(sockets[0]!);
-  expect(await client.reachesAny(30_000)).toBe(true);
+  expect(await client.reach(30_000)).toBeUndefined();
   expect(await put(client)).toBe('answered');
   client.close();
   for (const socket of [toStore, ...sockets]) socket.destroy();
@@ -120,7 +120,7 @@ test.each([
     socket.write(fs.readFileSync(0), () => socket.destroy());`;
     execFileSync(process.execPath, ['-e', script], { input: bytesOfPut() });
     const client = new GrpcConnection(new Map([[1, server.address]]));
-    expect([await client.reachesAny(30_000), await put(client)]).toEqual([true, 'answered']);
+    expect([await client.reach(30_000), await put(client)]).toEqual([undefined, 'answered']);
     client.close();
     await server.stop();
     expect(rawPut).toHaveBeenCalledTimes(puts);
