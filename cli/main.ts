@@ -70,11 +70,18 @@ function report(error: unknown): ExitCode {
   const ofInstallation = describeInstallationError(error);
   if (ofInstallation !== undefined) return complain(ofInstallation, EXIT.internalError);
   if (isFileError(error)) return complain(describeFileError(error), EXIT.usage);
+  if (isOutOfFiles(error))
+    return complain(`${error.message}. Close some files, or raise the limit (ulimit -n).`, EXIT.failed);
   if (error instanceof Error && SOLUTION_ERRORS.has(error.name)) return complain(error.message, EXIT.failed);
   return complain(
     `Internal error: TypeKV itself failed. ${error instanceof Error ? error.stack : String(error)}`,
     EXIT.internalError,
   );
+}
+
+/** Sockets and processes need descriptors too, so any system call can fail in this way. */
+function isOutOfFiles(error: unknown): error is Error {
+  return error instanceof Error && ['EMFILE', 'ENFILE'].includes((error as NodeJS.ErrnoException).code ?? '');
 }
 
 function complain(message: string, code: ExitCode): ExitCode {

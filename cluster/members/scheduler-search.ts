@@ -28,6 +28,8 @@ export interface SchedulerSearchOptions {
   readonly timeoutMs?: number | undefined;
   /** Called on the first successful call after a failed attempt. The scheduler may have moved to another store. */
   readonly reconnected?: (() => void) | undefined;
+  /** Gets the problems of each failed attempt of a call. */
+  readonly failed?: (problems: readonly AddressProblem[]) => void;
   /** Called whenever all known stores have failed in turn. The scheduler may be on a store that is not known yet. */
   readonly exhausted?: () => void;
 }
@@ -129,6 +131,7 @@ export class SchedulerSearch {
         // A concurrent call may have chosen another route already.
         if (this.route.storeId === route.storeId && this.route.via === route.via)
           this.route = { storeId: this.after(route.storeId) };
+        this.options.failed?.(problemsOf(error));
         problems.set(route.via ?? route.storeId, problemsOf(error));
         if (this.isClosed || runtime.now() >= deadline) throw searchError(error, [...problems.values()].flat());
         // Pause only after all stores were tried, because the next store may well be the scheduler.

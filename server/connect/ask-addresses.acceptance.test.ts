@@ -153,3 +153,11 @@ test('at its timeout, connect names the cause at each address', async () => {
 test.each([0, -1, NaN])('connect refuses the timeout %d', async (timeoutMs) => {
   await expect(connect({ directory: 'none', timeoutMs })).rejects.toMatchObject({ code: 'InvalidArgument' });
 });
+
+test('a read that ends before the look-up of its region names the cause of that', async () => {
+  const server = await serve(A);
+  const db = await connect({ address: server.address, timeoutMs: 2_000 });
+  cleanups.push(() => db.close());
+  await server.stop();
+  await expect(db.raw.get('a')).rejects.toThrow(`the store at ${server.address}: nothing listens there`);
+});

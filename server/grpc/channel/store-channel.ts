@@ -79,8 +79,9 @@ export class StoreChannel {
     try {
       this.connection = new RelayedConnection(this.target);
       this.problem = await this.connection.attempt;
-    } catch (error) {
-      this.problem = { kind: 'address', reason: (error as Error).message };
+    } catch {
+      // The constructor throws only for the form of the address.
+      this.problem = { kind: 'address', reason: 'an address must have the form host:port, such as 127.0.0.1:20160' };
     }
     if (this.problem === undefined && this.current !== undefined) {
       this.backoffMs = BACKOFF_MS.min;
