@@ -17,9 +17,12 @@ function connection(localAddress = '127.0.0.1', remoteAddress = '127.0.0.2', rem
   return { localAddress, localPort: 20160, remoteAddress, remotePort, destroyed: false };
 }
 
-/** Each read gets the next table. The last one stays. */
+/** Each read gets the next table, row by row. The last table stays. */
 function reading(...tables: string[]): SocketOwners {
-  return new SocketOwners(async () => HEADER + (tables.length > 1 ? tables.shift()! : tables[0]!));
+  return new SocketOwners(async function* () {
+    yield HEADER;
+    yield* (tables.length > 1 ? tables.shift()! : tables[0]!).split(/(?<=\n)/);
+  });
 }
 
 const LOOPBACK_6 = '00000000000000000000000001000000';

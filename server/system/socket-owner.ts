@@ -16,9 +16,12 @@ export type Owner = number | 'unlisted' | 'closed';
 
 export type Connection = Pick<Socket, 'localAddress' | 'localPort' | 'remoteAddress' | 'remotePort' | 'destroyed'>;
 
+/** Reads the current text of both tables, in parts that consist of whole rows. Two reads must not overlap. */
+export type ReadTables = () => AsyncIterable<string>;
+
 interface Lookup {
   readonly connection: Connection;
-  /** The keys of the two rows: see `liveSockets`. */
+  /** The keys of the two rows: see `readFor`. */
   readonly ownKey: string;
   readonly peerKey: string;
   readonly resolve: (owner: Owner) => void;
@@ -38,8 +41,7 @@ export class SocketOwners {
   private readonly waiting = new Map<string, Lookup>();
   private isReading = false;
 
-  /** @param readTable returns the current text of both tables */
-  constructor(private readonly readTable: () => Promise<string>) {}
+  constructor(private readonly readTables: ReadTables) {}
 
   /**
    * The owner of the other end. Call it as soon as the connection is accepted.
@@ -65,13 +67,26 @@ export class SocketOwners {
     while (this.waiting.size > 0) {
       const batch = [...this.waiting.values()];
       try {
-        const live = liveSockets(await this.readTable());
+        const live = await this.readFor(batch);
         for (const lookup of batch) this.judge(lookup, live);
       } catch (error) {
         for (const lookup of batch) if (this.remove(lookup)) lookup.reject(error);
       }
     }
     this.isReading = false;
+  }
+
+  /**
+   * The users of the live sockets, by `LOCAL REMOTE`, both as `encodeEnd` writes them. The read ends when it has all
+   * rows of the batch, because the kernel walks its whole hash table for each file, and again to report the end.
+   */
+  private async readFor(batch: readonly Lookup[]): Promise<Map<string, number>> {
+    const live = new Map<string, number>();
+    for await (const rows of this.readTables()) {
+      addLiveSockets(rows, live);
+      if (batch.every(({ ownKey, peerKey }) => live.has(ownKey) && live.has(peerKey))) break;
+    }
+    return live;
   }
 
   private judge(lookup: Lookup, live: ReadonlyMap<string, number>): void {
@@ -102,15 +117,12 @@ function ownerIn(live: ReadonlyMap<string, number>, { connection, ownKey, peerKe
  */
 const LIVE_ROW = /^ *\d+: (\w+:\w+) (\w+:\w+) 01 \S+ \S+ \S+ +(\d+) +-?\d+ [1-9]/gm;
 
-/** The users of the live sockets, by `LOCAL REMOTE`, both as `encodeEnd` writes them. */
-function liveSockets(table: string): Map<string, number> {
+function addLiveSockets(rows: string, users: Map<string, number>): void {
   // An IPv6 socket can be connected to an IPv4 socket. Its row then has IPv4-mapped addresses.
   const mappedPrefix = encodeBytes([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff]);
   const unmap = (end: string): string => (end.startsWith(mappedPrefix) ? end.slice(mappedPrefix.length) : end);
-  const users = new Map<string, number>();
-  for (const [, local, remote, user] of table.matchAll(LIVE_ROW))
+  for (const [, local, remote, user] of rows.matchAll(LIVE_ROW))
     users.set(`${unmap(local!)} ${unmap(remote!)}`, Number(user));
-  return users;
 }
 
 /** An address and a port as the table has them, such as `0100007F:4EC0` for 127.0.0.1:20160. */
@@ -141,11 +153,8 @@ function encodeBytes(bytes: readonly number[]): string {
 const CHUNK_BYTES = 3 * 1024;
 const CHUNKS = 128;
 
-/**
- * Opens the kernel's tables. They stay open, so that a process without free descriptors can still read them.
- * @returns a function that reads their current text. Its calls must not overlap
- */
-export function openSocketTables(): () => Promise<string> {
+/** Opens the kernel's tables. They stay open, so that a process without free descriptors can still read them. */
+export function openSocketTables(): ReadTables {
   const descriptors: number[] = [];
   for (const file of ['/proc/net/tcp', '/proc/net/tcp6']) {
     try {
@@ -157,16 +166,22 @@ export function openSocketTables(): () => Promise<string> {
       throw error;
     }
   }
-  return async () => (await Promise.all(descriptors.map(readFromStart))).join('');
+  const buffer = Buffer.alloc(CHUNKS * CHUNK_BYTES);
+  return async function* () {
+    for (const descriptor of descriptors) yield* readRows(descriptor, buffer);
+  };
 }
 
-async function readFromStart(descriptor: number): Promise<string> {
-  const buffer = Buffer.allocUnsafe(CHUNKS * CHUNK_BYTES);
+async function* readRows(descriptor: number, buffer: Buffer): AsyncIterable<string> {
   const chunks = Array.from({ length: CHUNKS }, (_, i) => buffer.subarray(i * CHUNK_BYTES, (i + 1) * CHUNK_BYTES));
-  let text = '';
-  for (;;) {
-    const { bytesRead } = await promisify(readv)(descriptor, chunks, text.length);
-    if (bytesRead === 0) return text;
-    text += buffer.toString('latin1', 0, bytesRead);
+  let partialRow = '';
+  for (let position = 0; ;) {
+    const { bytesRead } = await promisify(readv)(descriptor, chunks, position);
+    if (bytesRead === 0) return;
+    position += bytesRead;
+    const text = partialRow + buffer.toString('latin1', 0, bytesRead);
+    const end = text.lastIndexOf('\n') + 1;
+    partialRow = text.slice(end);
+    yield text.slice(0, end);
   }
 }

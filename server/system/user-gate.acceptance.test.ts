@@ -25,11 +25,16 @@ async function accepted(): Promise<Socket> {
 
 /** The kernel's tables, as if `user` owned every socket. */
 async function tablesOf(user: number): Promise<string> {
-  return (await readTables()).replace(/^( *\d+:(?: \S+){6}) +\d+/gm, `$1 ${user}`);
+  let tables = '';
+  for await (const rows of readTables()) tables += rows;
+  return tables.replace(/^( *\d+:(?: \S+){6}) +\d+/gm, `$1 ${user}`);
 }
 
 function gateOf(read: () => Promise<string>, machine: Partial<GateMachine> = {}): UserGate {
-  return new UserGate({ userId: () => 1000, openTables: () => read, read: () => undefined, ...machine });
+  async function* readOnce(): AsyncIterable<string> {
+    yield await read();
+  }
+  return new UserGate({ userId: () => 1000, openTables: () => readOnce, read: () => undefined, ...machine });
 }
 
 test.each([

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { connectivityState } from '@grpc/grpc-js';
 
@@ -13,6 +14,7 @@ import { StoreChannel } from '#server/grpc/channel/store-channel';
 import { THIS_SYSTEM } from '#server/system/system';
 import { USER_GATE } from '#server/system/user-gate';
 import { startStoreServer } from './serve';
+import { ServerConnections } from './server-connections';
 
 const handlers = { calls: { rawPut: async () => RawPutResponse.create() }, receive: () => undefined };
 const put = async (client: GrpcConnection) => (await client.call(1, 'rawPut', RawPutRequest.create(), 30_000)).kind;
@@ -25,19 +27,18 @@ async function silentSocket(address: string): Promise<Socket> {
 
 test('idle connections replace each other at the limit; old and new clients are served', async () => {
   jest.spyOn(THIS_SYSTEM, 'connectionsMax').mockReturnValue(8);
+  const usedFrames = jest.spyOn(ServerConnections.prototype, 'usedFrames');
   const server = await startStoreServer({ listen: '127.0.0.1:0', handlers });
   const [old, late] = [1, 2].map(() => new GrpcConnection(new Map([[1, server.address]])));
   expect(await old!.reach(30_000)).toBeUndefined();
   expect(await put(old!)).toBe('answered');
+  while (usedFrames.mock.calls.length === 0) await sleep(5);
   const idle: Socket[] = [];
-  const ended: Promise<unknown>[] = [];
-  for (let i = 0; i < 30; i++) {
-    const socket = await silentSocket(server.address);
-    idle.push(socket);
-    ended.push(new Promise((resolve) => socket.resume().on('end', resolve).on('close', resolve)));
-  }
-  await Promise.all(ended.slice(0, 23));
-  expect(idle.filter((socket) => socket.readable)).toHaveLength(7);
+  for (let i = 0; i < 30; i++) idle.push((await silentSocket(server.address)).resume());
+  // The old client has two of the eight connections: one for gRPC, and one for frames.
+  const open = (): number => idle.filter((socket) => socket.readable).length;
+  while (open() > 6) await sleep(5);
+  expect(open()).toBe(6);
   expect(await late!.reach(30_000)).toBeUndefined();
   expect([await put(old!), await put(late!)]).toEqual(['answered', 'answered']);
   for (const client of [old!, late!]) client.close();
