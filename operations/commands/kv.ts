@@ -40,7 +40,7 @@ export function define(command: Command): Action {
     )
     .option(
       '--timeout <n>',
-      `maximum time of a request in seconds, with its retries (default: ${TIMEOUT_SECONDS}; export, import: 60)`,
+      `seconds for connecting, and for a request with its retries (default: ${TIMEOUT_SECONDS}; export, import: 60)`,
       positiveInteger,
     )
     .option(

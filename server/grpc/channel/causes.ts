@@ -82,7 +82,7 @@ function certificateFault(socket: TLSSocket): string {
  * the same error.
  */
 export function periodProblem(isOld: boolean, from: string, to: string): string {
-  const now = new Date(Date.now()).toUTCString();
+  const now = new Date(Date.now()).toISOString();
   return (
     `${isOld ? `has expired: it is valid until ${to}` : `is not valid yet: it is valid from ${from}`}, and the ` +
     `clock of this machine says ${now}`

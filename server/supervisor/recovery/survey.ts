@@ -132,7 +132,7 @@ export async function askStores(sources: readonly RecordedSource[], members: Dis
     for (const [i, answer] of found.entries()) if (answer !== undefined) answers.set(asked[i]!, answer);
     stores.learn([...answers.values()], isPresent);
   }
-  // A store that is too old to be inspected still runs, so its cluster must not be recovered beside it.
+  // A store that is too old to be inspected, or that refuses us, still runs. So we must not recover beside it.
   const blocked = stores.all().find(({ problem }) => problem?.kind === 'blocked');
   if (blocked !== undefined) throw new ClusterError(`${blocked.problem!.message} Nothing was recovered.`);
   for (const [id, address] of record.addresses)
