@@ -3,6 +3,8 @@ import { connect, createServer } from 'node:net';
 import { type ListenAddress, parseListenAddress } from '#server/grpc/listen-address';
 import type { Security } from '#server/grpc/security';
 import { ClusterError } from '#server/system/cluster-error';
+import { waitUntil } from '#server/system/waiting';
+import type { Store } from '#kit/wire/meta';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
 import type { ClusterFile, StoreAddresses } from '#server/directory/cluster-record';
 import { askAddresses, splitAddresses } from '#server/connect/ask-addresses';
@@ -82,7 +84,7 @@ async function register(
   let access: SchedulerAccess | undefined;
   try {
     access = new SchedulerAccess(await askAddresses(at, security, cluster), { cluster, ...(security && { security }) });
-    const stores = await access.client.allStores();
+    const stores = await registeredStores(access);
     const replicas = await access.replicas();
     return {
       storeId: await access.client.allocateId(),
@@ -94,6 +96,14 @@ async function register(
   } finally {
     access?.close();
   }
+}
+
+/** A new cluster answers before its first store has registered with the scheduler. */
+function registeredStores({ client }: SchedulerAccess): Promise<Store[]> {
+  return waitUntil(async () => {
+    const stores = await client.allStores();
+    return stores.length > 0 ? { result: stores } : { what: 'the first store to register with the scheduler' };
+  }, {});
 }
 
 const CHECK_MS = 3_000;
