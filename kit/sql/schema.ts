@@ -1,4 +1,4 @@
-import type { Index, IndexState, Table } from './table';
+import type { Index, IndexState, StoredSql, Table } from './table';
 
 /** A schema change of several steps, which one node carries out. If that node dies, another node continues it. */
 export interface Job {
@@ -44,14 +44,12 @@ export interface UndoJob extends Job {
 export type SchemaJob = IndexJob | ColumnJob | TableJob | UndoJob;
 
 /** A stored query. */
-export interface View {
+export interface View extends StoredSql {
   readonly database: string;
   readonly name: string;
   readonly columns: readonly string[];
   /** The query, as SQL. */
   readonly query: string;
-  /** The collation of the query's text literals: that of the connection that created the view. Missing: the default. */
-  readonly collation?: string;
 }
 
 /** A lock of `LOCK TABLES`. */
@@ -70,7 +68,7 @@ export interface Schema {
   readonly databases: readonly string[];
   readonly tables: readonly Table[];
   readonly views?: readonly View[];
-  /** The collation of new tables, by the lower-case name of each database that has one. */
+  /** The collation of new tables, by the lower-case name of each database. No entry: `utf8mb4_0900_bin`. */
   readonly collations?: Readonly<Record<string, string>>;
   /** The comments of databases, by their lower-case names. */
   readonly comments?: Readonly<Record<string, string>>;

@@ -76,8 +76,19 @@ export interface ForeignKey {
   readonly onUpdate: ReferentialAction;
 }
 
+/** What the texts in the SQL of a view or a check mean. It does not depend on the connection that runs the SQL. */
+export interface StoredSql {
+  /** The collation of text literals. Missing: `utf8mb4_0900_bin`. */
+  readonly collation?: string;
+  /**
+   * Whether a character set brings its default collation, as in `CONVERT(name USING latin1)`. Missing: it brings its
+   * binary collation without padding.
+   */
+  readonly usesDefaultCollations?: boolean;
+}
+
 /** A `CHECK` constraint. */
-export interface Check {
+export interface Check extends StoredSql {
   readonly name: string;
   /** The condition, as SQL. */
   readonly condition: string;
@@ -101,7 +112,7 @@ export interface Table {
   readonly nextIndexId: number;
   readonly foreignKeys?: readonly ForeignKey[];
   readonly checks?: readonly Check[];
-  /** The collation of new text columns that name none. */
+  /** The collation of new text columns that name none. Missing: `utf8mb4_0900_bin`. */
   readonly collation?: string;
   readonly comment?: string;
   /** If `ALTER TABLE` has copied the table: the id that it had before its first copy. */

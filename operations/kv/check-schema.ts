@@ -41,7 +41,7 @@ function tableShape(tableId: Check): Check {
       indexes: list(fields({ id: count, name: text, columns, state: text })),
       nextIndexId: count,
       foreignKeys: optional(list(fields({ name: text, columns, parent }))),
-      checks: optional(list(fields({ name: text, condition: text }))),
+      checks: optional(list(fields({ name: text, condition: text, collation: optional(text) }))),
       collation: optional(text),
       comment: optional(text),
     })(value, trail);
@@ -63,7 +63,9 @@ function schemaShape({ nextTableId }: Schema): Check {
     nextTableId: (value) => count(value) && value !== 0,
     databases: list(text),
     tables: list(tableShape(tableId)),
-    views: optional(list(fields({ database: text, name: text, columns: list(text), query: text }))),
+    views: optional(
+      list(fields({ database: text, name: text, columns: list(text), query: text, collation: optional(text) })),
+    ),
     collations: optional(table(text)),
     comments: optional(table(text)),
     jobs: list(jobShape(tableId)),

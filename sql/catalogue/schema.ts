@@ -3,6 +3,7 @@ import { unknownTable } from '#kit/sql/errors';
 import { catalogueKey } from '#kit/sql/keys';
 import type { Schema, SchemaJob, View } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
+import { DEFAULT_COLLATION } from '#sql/values/collations';
 
 import { type StoredSchema, fromStoredSchema, toStoredSchema } from './stored-schema';
 
@@ -13,7 +14,15 @@ export const DEFAULT_DATABASE = 'test';
 /** An id has 16 bits. Those above this one are for second entries: see `Index.hasTwoEntries`. */
 export const INDEX_ID_MAX = 0x7fff;
 
-export const FIRST_SCHEMA: Schema = { version: 1, databases: [DEFAULT_DATABASE], tables: [], nextTableId: 1, jobs: [] };
+/** The schema of a cluster that has never stored one. */
+export const FIRST_SCHEMA: Schema = {
+  version: 1,
+  databases: [DEFAULT_DATABASE],
+  tables: [],
+  nextTableId: 1,
+  jobs: [],
+  collations: { [DEFAULT_DATABASE]: DEFAULT_COLLATION.name },
+};
 
 export function encodeSchema(schema: Schema): Uint8Array {
   return bytesOf(JSON.stringify(toStoredSchema(schema)));
@@ -38,7 +47,7 @@ export function findView({ views }: Schema, database: string, name: string): Vie
   return views?.find((view) => isSameName(view.name, name) && isSameName(view.database, database));
 }
 
-/** The collation of a database's new tables; `undefined` for the default. */
+/** The collation of a database's new tables; `undefined` for `utf8mb4_0900_bin`. */
 export function collationOfDatabase({ collations = {} }: Schema, database: string): string | undefined {
   const name = database.toLowerCase();
   return Object.hasOwn(collations, name) ? collations[name] : undefined;

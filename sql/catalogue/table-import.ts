@@ -176,7 +176,13 @@ export class TableImport {
     const views = (imported.views ?? []).map((view) => ({ ...view, database: spelled(view.database) }));
     // A database that the cluster already uses keeps its collation and its comment.
     const isUnused = (name: string): boolean => !schema.tables.some(({ database }) => isSameName(name, database));
-    const collations = Object.entries(imported.collations ?? {}).filter(([name]) => isUnused(name));
+    const isReplaced = (name: string): boolean =>
+      isUnused(name) && imported.databases.some((other) => isSameName(name, other));
+    // The lack of an entry stands for a collation, too, so it replaces the entry of this cluster.
+    const collations = [
+      ...Object.entries(schema.collations ?? {}).filter(([name]) => !isReplaced(name)),
+      ...Object.entries(imported.collations ?? {}).filter(([name]) => isReplaced(name)),
+    ];
     const comments = Object.entries(imported.comments ?? {}).filter(([name]) => isUnused(name));
     return {
       ...schema,
@@ -184,7 +190,7 @@ export class TableImport {
       databases,
       tables: [...schema.tables, ...tables],
       ...(views.length > 0 && { views: [...(schema.views ?? []), ...views] }),
-      ...(collations.length > 0 && { collations: { ...Object.fromEntries(collations), ...schema.collations } }),
+      collations: collations.length > 0 ? Object.fromEntries(collations) : undefined,
       ...(comments.length > 0 && { comments: { ...Object.fromEntries(comments), ...schema.comments } }),
       jobs: [...schema.jobs, ...imported.jobs.map((job) => movedJob(job, offset))],
       rowFormat: tables.length > 0 ? imported.rowFormat : schema.rowFormat,

@@ -7,7 +7,7 @@ import type { CompileContext, SessionContext } from '#sql/expressions/compile-co
 import { toBoolean } from '#sql/expressions/expression';
 import { Scope } from '#sql/expressions/scope';
 import type { ExpressionNode } from '#sql/parser/ast';
-import { parseExpressionText } from '#sql/parser/parse';
+import { parseCondition } from '#sql/parser/parse';
 import { columnsOfTable } from '#sql/planner/query-source';
 
 import { quoted } from './references';
@@ -24,7 +24,7 @@ export function compileChecks(table: Table, session: SessionContext): (row: Row)
   if (checks.length === 0) return () => undefined;
   const context = contextFor(table, session);
   const compiled = checks.map((check) => {
-    if (!parsed.has(check)) parsed.set(check, parseExpressionText(check.condition));
+    if (!parsed.has(check)) parsed.set(check, parseCondition(check));
     return { check, condition: compile(parsed.get(check)!, context) };
   });
   return (row) => {

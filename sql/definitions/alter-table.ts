@@ -8,7 +8,7 @@ import { stateBefore } from '#labs/lab6b/index-states';
 import { findTable, isSameValue, withJobs } from '#sql/catalogue/schema';
 import type { ExpressionNode } from '#sql/parser/ast';
 import type { AlterTableNode } from '#sql/parser/definition-nodes';
-import { parseExpressionText } from '#sql/parser/parse';
+import { parseCondition } from '#sql/parser/parse';
 import { checkForeignKeys, checkTable, publicIdsOf, withEntryFormat } from '#sql/table-definition/define-table';
 
 import { alteredTable } from './altered-table';
@@ -230,8 +230,8 @@ class TableAlteration {
 }
 
 /** The syntax tree of a check's condition as text, with the ids of its columns in place of their names. */
-function conditionByIds({ columns }: Table, { condition }: Check): string {
-  return JSON.stringify(parseExpressionText(condition), (_, value: unknown) => {
+function conditionByIds({ columns }: Table, check: Check): string {
+  return JSON.stringify(parseCondition(check), (_, value: unknown) => {
     if (typeof value === 'bigint') return `${value}n`;
     const node = value as ExpressionNode | null | undefined;
     return node?.kind === 'column' ? { column: publicIdsOf(columns).get(node.name.toLowerCase()) } : value;

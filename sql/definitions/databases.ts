@@ -3,7 +3,7 @@ import type { Schema } from '#kit/sql/schema';
 import { isSameName } from '#sql/catalogue/schema';
 import type { DefinitionNode } from '#sql/parser/definition-nodes';
 import { checkName, storedCollation } from '#sql/table-definition/define-table';
-import { DEFAULT_COLLATION } from '#sql/values/collations';
+import { CODE_POINT_COLLATION } from '#sql/values/collations';
 
 import type { DefinitionContext } from './definition-context';
 import { databaseNamed } from './names';
@@ -43,7 +43,7 @@ export function dropDatabase(
     );
   const tables = schema.tables.filter(({ database }) => isSameName(database, name));
   const left: Schema = {
-    ...withOptions(withoutTables(context, schema, tables), name, { collation: DEFAULT_COLLATION.name, comment: '' }),
+    ...withOptions(withoutTables(context, schema, tables), name, { collation: CODE_POINT_COLLATION.name, comment: '' }),
     databases: schema.databases.filter((other) => !isSameName(other, name)),
     views: schema.views?.filter(({ database }) => !isSameName(database, name)),
   };

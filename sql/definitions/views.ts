@@ -24,7 +24,8 @@ export function createView({ databaseOf, planner }: DefinitionContext, schema: S
   if (findTable(schema, database, name) !== undefined) throw wrongKind(database, name, 'VIEW');
   const old = findView(schema, database, name);
   if (mode === 'alter' && old === undefined) throw unknownTable(database, name);
-  const view = resolveView(planner(schema), { database, name, columns, query: text, ...(collation && { collation }) });
+  const meaning = { ...(collation && { collation }), usesDefaultCollations: true };
+  const view = resolveView(planner(schema), { database, name, columns, query: text, ...meaning });
   return { publish: () => ({ ...schema, views: [...(schema.views ?? []).filter((other) => other !== old), view] }) };
 }
 

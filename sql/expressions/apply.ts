@@ -1,4 +1,4 @@
-import { BINARY_COLLATION } from '#sql/values/collations';
+import { BINARY_COLLATION, collationField, collationNamed } from '#sql/values/collations';
 import { Coercibility, NULL_TYPE, isString, isTemporal, withoutJson } from '#sql/values/sql-type';
 
 import { buildArithmetic, invertedBits, negation } from './arithmetic';
@@ -11,6 +11,7 @@ import { caseWhen } from './flow';
 import { callFunction } from './functions/call-function';
 import { columnOf, isIn } from './membership';
 import type { Operation } from './operation';
+import { SYSTEM_TEXT } from './strings';
 
 /**
  * Builds an expression from an operation and its operands. All compound expressions are built here, and record their
@@ -79,12 +80,16 @@ function made(operation: Operation, operands: readonly Expression[], session: Se
   }
 }
 
-/** A text that a function makes from numbers or dates, as `MONTHNAME` does, has the collation of the connection. */
+/**
+ * A text that a function makes from numbers or dates, as `MONTHNAME` does, has the collation of the connection. In a
+ * view that stores no collation, the texts of the server have none either.
+ */
 function inCollation(call: Expression, collation: string | undefined): Expression {
   const { type } = call;
+  if (collation === undefined && type === SYSTEM_TEXT) return { ...call, type: { ...type, collation } };
   const isPrinted = type.kind === 'text' && type.coercibility === Coercibility.NUMERIC;
   if (!isPrinted || collation === undefined || collation === BINARY_COLLATION.name) return call;
-  return { ...call, type: { ...type, collation } };
+  return { ...call, type: { ...type, ...collationField(collationNamed(collation)) } };
 }
 
 /** Whether evaluating the expression again is cheap, and gives the same value. */

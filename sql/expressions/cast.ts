@@ -200,7 +200,7 @@ function castToJson(text: string): string {
 export function collated(operand: Expression, name: string): Expression {
   const from = typeAsString(operand.type);
   const own = from.kind === 'binary' ? BINARY_COLLATION : collationOf(from);
-  // The names of the default collation fit any operand, with either form of UTF-8. Stored views can have them.
+  // The names of the collation of code points fit with either form of UTF-8. Stored views can have them.
   const collation =
     /^utf8mb[34]_(0900|nopad)_bin$/.test(name) && from.collation === undefined
       ? collationOf({})

@@ -19,8 +19,6 @@ export interface SessionContext {
   readonly foundRows?: bigint;
   /** When the statement began, in milliseconds since 1970. */
   readonly startedAtMs: number;
-  /** The collation of text literals. Missing: the default. */
-  readonly collation?: string | undefined;
   /** Whether the statement writes in strict mode. Then a warning, such as that of a division by zero, is an error. */
   readonly isStrict?: boolean;
   /**

@@ -13,7 +13,6 @@ import {
   isString,
 } from '#sql/values/sql-type';
 import { wrongWidth } from '#sql/parser/row-expressions';
-import { collationField, collationNamed } from '#sql/values/collations';
 import { Decimal } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
 
@@ -55,13 +54,8 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
     case 'unary':
     case 'is':
     case 'collate':
-      return applyOperation(node, [of(node.operand)], session);
     case 'cast':
-      return applyOperation(
-        { ...node, type: node.type === TEXT ? textOfConnection(session) : node.type },
-        [of(node.operand)],
-        session,
-      );
+      return applyOperation(node, [of(node.operand)], session);
     case 'between':
       return applyOperation(node, [node.operand, node.low, node.high].map(ofText), session);
     case 'in': {
@@ -89,7 +83,7 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
     }
     case 'call':
       context.noteVolatile?.();
-      return applyOperation({ ...node, collation: session.collation }, node.arguments.map(of), session);
+      return applyOperation(node, node.arguments.map(of), session);
     case 'aggregate':
       if (context.aggregate === undefined) throw sqlError('ER_INVALID_GROUP_FUNC_USE', 'Invalid use of group function');
       return counted(context.aggregate(node.aggregate), heldValues);
@@ -152,10 +146,6 @@ function asCompared(
     const equalsText = ['=', '<>', '<=>'].includes(node.operator) && isString(other) && !isJson(other);
     return isColumn && equalsText ? jsonAsText(operand, session) : operand;
   });
-}
-
-function textOfConnection({ collation }: SessionContext): SqlType {
-  return collation === undefined ? TEXT : { kind: 'text', ...collationField(collationNamed(collation)) };
 }
 
 /** The length of a short integer literal limits its value. That of a column is only a display width. */

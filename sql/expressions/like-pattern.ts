@@ -1,6 +1,6 @@
 /** The patterns of `LIKE`: `%` stands for any text, and `_` for one character. */
 import { type SqlError, sqlError } from '#kit/sql/errors';
-import { type Collation, DEFAULT_COLLATION } from '#sql/values/collations';
+import { CODE_POINT_COLLATION, type Collation } from '#sql/values/collations';
 
 import { characterCount, collationNormalizer, searchFor, widthAt } from './strings';
 
@@ -20,7 +20,7 @@ export function tooComplex(operator: string): SqlError {
 }
 
 /** Each segment takes its leftmost match, which leaves the most text for the others. So there is no backtracking. */
-export function likePattern(pattern: string, escape: string, collation: Collation = DEFAULT_COLLATION): Pattern {
+export function likePattern(pattern: string, escape: string, collation: Collation = CODE_POINT_COLLATION): Pattern {
   const fold = collationNormalizer(collation);
   const [first, ...middle] = segmentsOf(pattern, escape).map((segment) => segment.map(fold));
   const last = middle.pop();

@@ -19,8 +19,7 @@ export type Operation =
   | { readonly kind: 'case'; readonly hasOperand?: boolean }
   | Kind<'collate', 'collation'>
   | Kind<'cast', 'type' | 'length'>
-  /** `collation`: that of the connection. Missing: the default. */
-  | (Kind<'call', 'name'> & { readonly collation?: string | undefined })
+  | Kind<'call', 'name' | 'collation'>
   /** Rounds a decimal to its displayed digits: see `roundToDisplayScale`. */
   | { readonly kind: 'shown' }
   /** Makes JSON a text: see `withoutJson`. */

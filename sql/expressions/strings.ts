@@ -15,8 +15,12 @@ import { type Expression, valueIfConstant } from './expression';
 /** The type of a text that is made from numbers or dates. Beside another text, it takes that text's collation. */
 export const COERCIBLE_TEXT: SqlType = { kind: 'text', coercibility: Coercibility.NUMERIC };
 
-/** The type of a text in the default collation that the server provides. A column's collation takes precedence. */
-export const SYSTEM_TEXT: SqlType = { kind: 'text', coercibility: Coercibility.SYSCONST };
+/** The type of a text that the server provides, such as a name. A column's collation takes precedence. */
+export const SYSTEM_TEXT: SqlType = {
+  kind: 'text',
+  collation: 'utf8mb4_general_ci',
+  coercibility: Coercibility.SYSCONST,
+};
 
 /** How an operation reads its operands, and writes its result. */
 export interface StringForm {

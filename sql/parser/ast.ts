@@ -79,7 +79,13 @@ export type ExpressionNode =
       readonly otherwise?: ExpressionNode;
     }
   | { readonly kind: 'cast'; readonly operand: ExpressionNode; readonly type: SqlType; readonly length?: number }
-  | { readonly kind: 'call'; readonly name: string; readonly arguments: readonly ExpressionNode[] }
+  | {
+      readonly kind: 'call';
+      readonly name: string;
+      readonly arguments: readonly ExpressionNode[];
+      /** The collation of the literals around the call. Missing: `utf8mb4_0900_bin`. */
+      readonly collation?: string | undefined;
+    }
   | { readonly kind: 'aggregate'; readonly aggregate: AggregateNode }
   | WindowNode
   | { readonly kind: 'row'; readonly items: readonly ExpressionNode[] }

@@ -121,7 +121,7 @@ export interface CreateViewNode {
   readonly query: QueryNode;
   /** The query as SQL, without comments. */
   readonly text: string;
-  /** The collation of the query's text literals. Missing: the default. */
+  /** The collation of the query's text literals. Missing: `utf8mb4_0900_bin`. */
   readonly collation?: string;
 }
 

@@ -1,4 +1,6 @@
 import { syntaxError, unsupported } from '#kit/sql/errors';
+import type { StoredSql } from '#kit/sql/table';
+import { DEFAULT_COLLATION } from '#sql/values/collations';
 
 import { CHUNK_UNITS, decodeHexInSteps, encodeInSteps, hasRawBytes, validText } from './raw-bytes';
 import { STEP_LENGTH, type Steps, runToCompletion } from './steps';
@@ -22,16 +24,23 @@ export interface Token {
 }
 
 /** The settings of a connection that decide what a literal means. */
-export interface TextSettings {
+export interface TextSettings extends StoredSql {
   /** The character set in which the client sent the statement. */
   readonly characterSet: string;
-  /** The collation of text literals. Missing: the default. */
-  readonly collation?: string | undefined;
   /** Whether the name `utf8` stands for `utf8mb4`. Default: it stands for `utf8mb3`. */
   readonly isUtf8Mb4?: boolean;
 }
 
-export const DEFAULT_TEXT_SETTINGS: TextSettings = { characterSet: 'utf8mb4' };
+export const DEFAULT_TEXT_SETTINGS: TextSettings = {
+  characterSet: 'utf8mb4',
+  collation: DEFAULT_COLLATION.name,
+  usesDefaultCollations: true,
+};
+
+/** The settings with which the SQL of a view or a check is parsed. */
+export function settingsOfStored({ collation, usesDefaultCollations }: StoredSql): TextSettings {
+  return { characterSet: 'utf8mb4', collation, usesDefaultCollations };
+}
 
 /** The tokens of a statement are in memory together, so their number is limited. */
 const TOKENS_MAX = 10_000_000;

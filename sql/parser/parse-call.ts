@@ -35,13 +35,17 @@ export function parseCall(parser: ExpressionParser): ExpressionNode | undefined 
   const name = tokens.next.word;
   if (WITHOUT_PARENTHESES.includes(name) && !(tokens.peek(1).text === '(')) {
     tokens.take();
-    return { kind: 'call', name, arguments: [] };
+    return callNode(parser.tokens, name, []);
   }
   if (name === '' || tokens.peek(1).text !== '(' || tokens.peek(1).kind !== 'symbol') return undefined;
   if (name === 'MATCH') throw tokens.unsupported('full-text search (MATCH … AGAINST)');
   tokens.take();
   const found = tokens.inParentheses(() => parseArguments(parser, name));
   return tokens.accept('OVER') ? parseWindow(parser, name, found) : found;
+}
+
+export function callNode({ settings }: TokenStream, name: string, list: readonly ExpressionNode[]): ExpressionNode {
+  return { kind: 'call', name, arguments: list, collation: settings.collation };
 }
 
 function parseWindow(parser: ExpressionParser, name: string, call: ExpressionNode): ExpressionNode {
@@ -63,7 +67,7 @@ function parseArguments(parser: ExpressionParser, name: string): ExpressionNode 
   if (AGGREGATES.includes(name)) return parseAggregate(parser, name);
   const special = SPECIAL[name]?.(parser);
   if (special !== undefined) return special;
-  return { kind: 'call', name, arguments: tokens.isNext(')') ? [] : tokens.list(() => parser.expression()) };
+  return callNode(parser.tokens, name, tokens.isNext(')') ? [] : tokens.list(() => parser.expression()));
 }
 
 function parseAggregate(parser: ExpressionParser, name: string): ExpressionNode {
@@ -121,22 +125,22 @@ export const SPECIAL: Readonly<Record<string, (parser: ExpressionParser) => Expr
     return parseCastTarget(operand, parser.tokens);
   },
   CHAR(parser) {
-    const bytes: ExpressionNode = {
-      kind: 'call',
-      name: 'CHAR',
-      arguments: parser.tokens.list(() => parser.expression()),
-    };
+    const bytes = callNode(
+      parser.tokens,
+      'CHAR',
+      parser.tokens.list(() => parser.expression()),
+    );
     return parser.tokens.accept('USING') ? parseUsing(bytes, parser.tokens) : bytes;
   },
   EXTRACT(parser) {
     const unit = parseUnit(parser.tokens, true);
     parser.tokens.expect('FROM');
-    return { kind: 'call', name: 'EXTRACT', arguments: [unit, parser.expression()] };
+    return callNode(parser.tokens, 'EXTRACT', [unit, parser.expression()]);
   },
   POSITION(parser) {
     const part = parser.calculation();
     parser.tokens.expect('IN');
-    return { kind: 'call', name: 'LOCATE', arguments: [part, parser.expression()] };
+    return callNode(parser.tokens, 'LOCATE', [part, parser.expression()]);
   },
   SUBSTRING: parseSubstring,
   SUBSTR: parseSubstring,
@@ -148,7 +152,7 @@ export const SPECIAL: Readonly<Record<string, (parser: ExpressionParser) => Expr
     const removed = text === undefined ? undefined : first;
     if (text === undefined && side !== undefined) throw parser.tokens.error('expected FROM');
     const name = `TRIM ${side ?? 'BOTH'}`;
-    return { kind: 'call', name, arguments: [text ?? first!, ...(removed ? [removed] : [])] };
+    return callNode(parser.tokens, name, [text ?? first!, ...(removed ? [removed] : [])]);
   },
   DATE_ADD: parseDateAdd('DATE_ADD'),
   ADDDATE: parseDateAdd('DATE_ADD'),
@@ -181,7 +185,7 @@ function parseSubstring(parser: ExpressionParser): ExpressionNode {
   if (!tokens.acceptOneOf('FROM', ',')) throw tokens.error('expected a position');
   const position = parser.expression();
   const length = tokens.acceptOneOf('FOR', ',') ? parser.expression() : undefined;
-  return { kind: 'call', name: 'SUBSTRING', arguments: [text, position, ...(length ? [length] : [])] };
+  return callNode(parser.tokens, 'SUBSTRING', [text, position, ...(length ? [length] : [])]);
 }
 
 function parseDateAdd(name: string): (parser: ExpressionParser) => ExpressionNode {
@@ -189,11 +193,10 @@ function parseDateAdd(name: string): (parser: ExpressionParser) => ExpressionNod
     const date = parser.expression();
     parser.tokens.expect(',');
     const days = (): ExpressionNode[] => [parser.expression(), keyword('DAY')];
-    return {
-      kind: 'call',
-      name,
-      arguments: [date, ...(parser.tokens.isNext('INTERVAL') ? parseInterval(parser) : days())],
-    };
+    return callNode(parser.tokens, name, [
+      date,
+      ...(parser.tokens.isNext('INTERVAL') ? parseInterval(parser) : days()),
+    ]);
   };
 }
 
@@ -201,6 +204,6 @@ function parseUnitFirst(name: string): (parser: ExpressionParser) => ExpressionN
   return (parser) => {
     const unit = parseUnit(parser.tokens, false);
     parser.tokens.expect(',');
-    return { kind: 'call', name, arguments: [unit, ...parser.tokens.list(() => parser.expression())] };
+    return callNode(parser.tokens, name, [unit, ...parser.tokens.list(() => parser.expression())]);
   };
 }

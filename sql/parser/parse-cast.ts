@@ -2,18 +2,11 @@
 import { PRECISION_MAX, SCALE_MAX } from '#kit/sql/decimal';
 import { sqlError } from '#kit/sql/errors';
 import { UTF8MB3, characterSetNamed, resolveUtf8 } from '#sql/values/character-sets';
-import {
-  BINARY_COLLATION,
-  type Collation,
-  collationField,
-  requireSupported,
-  collationNamed,
-  collationOf,
-  defaultCollationOf,
-} from '#sql/values/collations';
-import { BINARY, DATE, DOUBLE, INTEGER, type SqlType, TEXT, UNSIGNED, decimalType } from '#sql/values/sql-type';
+import { requireSupported, collationNamed, collationOf } from '#sql/values/collations';
+import { BINARY, DATE, DOUBLE, INTEGER, type SqlType, UNSIGNED, decimalType } from '#sql/values/sql-type';
 
 import type { ExpressionNode } from './ast';
+import { impliedCollation, textType } from './parse-literal';
 import type { TokenStream } from './token-stream';
 
 export function parseCastTarget(operand: ExpressionNode, tokens: TokenStream): ExpressionNode {
@@ -29,7 +22,7 @@ export function parseCastTarget(operand: ExpressionNode, tokens: TokenStream): E
     return to(checkedDecimal(first || 10, second ?? 0), first || 10);
   if (second !== undefined) throw tokens.unsupported(`CAST AS ${text} with two sizes`);
   if (word === 'BINARY') return to(BINARY, first);
-  if (word === 'NCHAR') return to(typeOf(defaultCollationOf(UTF8MB3)), first);
+  if (word === 'NCHAR') return to(textType(impliedCollation(UTF8MB3, tokens.settings)), first);
   if (word === 'CHAR' || word === 'CHARACTER' || word === 'VARCHAR')
     return parseCharacterSet(tokens, (type) => to(type, first));
   if (word === 'DATETIME' || word === 'TIME') {
@@ -64,29 +57,27 @@ function checkedDecimal(precision: number, scale: number): SqlType {
   return decimalType(scale);
 }
 
-/** Without a character set, the type is `TEXT` itself, which stands for the collation of the connection. */
+/** Without a character set, the text has the collation of the connection. */
 function parseCharacterSet(tokens: TokenStream, to: (type: SqlType) => ExpressionNode): ExpressionNode {
   const isBinaryFirst = tokens.accept('BINARY');
   const hasSet = tokens.accept('CHARACTER', 'SET') || tokens.accept('CHARSET');
   const set = hasSet ? characterSetNamed(takeCharacterSetName(tokens)) : undefined;
   if (isBinaryFirst || tokens.accept('BINARY')) {
     const { name } = set ?? collationOf(tokens.settings).characterSet;
-    return to(name === 'binary' ? BINARY : typeOf(collationNamed(`${name}_bin`)));
+    return to(name === 'binary' ? BINARY : textType(collationNamed(`${name}_bin`)));
   }
-  if (tokens.accept('COLLATE')) return to(typeOf(requireSupported(collationNamed(takeCharacterSetName(tokens), set))));
-  return to(set === undefined ? TEXT : typeOf(defaultCollationOf(set)));
+  if (tokens.accept('COLLATE'))
+    return to(textType(requireSupported(collationNamed(takeCharacterSetName(tokens), set))));
+  return to(textType(set === undefined ? collationOf(tokens.settings) : impliedCollation(set, tokens.settings)));
 }
 
 /** Parses the character set after `USING`. */
 export function parseUsing(operand: ExpressionNode, tokens: TokenStream): ExpressionNode {
-  return { kind: 'cast', operand, type: typeOf(defaultCollationOf(characterSetNamed(takeCharacterSetName(tokens)))) };
+  const characterSet = characterSetNamed(takeCharacterSetName(tokens));
+  return { kind: 'cast', operand, type: textType(impliedCollation(characterSet, tokens.settings)) };
 }
 
 /** Takes the name of a character set or of a collation. */
 export function takeCharacterSetName(tokens: TokenStream): string {
   return resolveUtf8(tokens.take().text, tokens.settings);
-}
-
-function typeOf(collation: Collation): SqlType {
-  return collation === BINARY_COLLATION ? BINARY : { kind: 'text', ...collationField(collation) };
 }

@@ -4,7 +4,7 @@ import { sqlError } from '#kit/sql/errors';
 import type { BinaryOperator, ExpressionNode } from './ast';
 import type { ExpressionParser } from './expression-parser';
 import { checkDepth, withDepthLimit } from './expression-depth';
-import { parseCall, parseInterval } from './parse-call';
+import { callNode, parseCall, parseInterval } from './parse-call';
 import { takeCharacterSetName } from './parse-cast';
 import { parseLiteral } from './parse-literal';
 import { compareWith, joinBalanced } from './row-expressions';
@@ -169,7 +169,7 @@ export function parseCalculation(parser: ExpressionParser, levelMin = 0): Expres
 /** Parses date arithmetic, such as `date + INTERVAL 1 DAY`. */
 function parseDateStep(parser: ExpressionParser, operator: string, date: ExpressionNode): ExpressionNode {
   const name = operator === '+' ? 'DATE_ADD' : 'DATE_SUB';
-  return { kind: 'call', name, arguments: [date, ...parseInterval(parser)] };
+  return callNode(parser.tokens, name, [date, ...parseInterval(parser)]);
 }
 
 function parseUnary(parser: ExpressionParser): ExpressionNode {
@@ -198,7 +198,7 @@ function parseIntervalFirst(parser: ExpressionParser): ExpressionNode {
   const interval = parseInterval(parser);
   parser.tokens.expect('+');
   const date = withDepthLimit(() => parseCalculation(parser, CALCULATIONS.get('*')));
-  return { kind: 'call', name: 'DATE_ADD', arguments: [date, ...interval] };
+  return callNode(parser.tokens, 'DATE_ADD', [date, ...interval]);
 }
 
 /**
@@ -240,8 +240,8 @@ function parseJsonPath(tokens: TokenStream, column: ExpressionNode): ExpressionN
   if (arrow === undefined) return column;
   const path = parseLiteral(tokens);
   if (path === undefined) throw tokens.error('expected a JSON path in quotes');
-  const found: ExpressionNode = { kind: 'call', name: 'JSON_EXTRACT', arguments: [column, path] };
-  return arrow === '->' ? found : { kind: 'call', name: 'JSON_UNQUOTE', arguments: [found] };
+  const found = callNode(tokens, 'JSON_EXTRACT', [column, path]);
+  return arrow === '->' ? found : callNode(tokens, 'JSON_UNQUOTE', [found]);
 }
 
 function parseVariable(parser: ExpressionParser): ExpressionNode {

@@ -12,9 +12,10 @@ import {
 import {
   BINARY_COLLATION,
   type Collation,
-  DEFAULT_COLLATION,
+  collationField,
   collationOf,
   defaultCollationOf,
+  exactCollationOf,
 } from '#sql/values/collations';
 import { toDate, toDateTime, toTime } from '#sql/values/convert';
 import { BINARY, DOUBLE, INTEGER, NULL_TYPE, type SqlType, TEXT, UNSIGNED, decimalType } from '#sql/values/sql-type';
@@ -68,26 +69,36 @@ export function parseLiteral(tokens: TokenStream): ExpressionNode | undefined {
 /** A text of the client, as a literal or as a parameter. If it has bytes that are no characters, it stays bytes. */
 export function textLiteral(text: string, settings: TextSettings): Literal {
   if (standsForBytes(text, settings)) return literal(bytesAsSent(text, settings.characterSet), BINARY);
-  return textIn(text, collationOf(settings));
+  return textIn(text, collationOf(settings), settings);
 }
 
 function standsForBytes(text: string, settings: TextSettings): boolean {
   return collationOf(settings) === BINARY_COLLATION || hasRawBytes(text);
 }
 
-/** A text with characters that its character set lacks is not cut down to that set: it gets the default. */
-function textIn(text: string, collation: Collation): Literal {
-  const isPlain = collation === DEFAULT_COLLATION || collation.characterSet.indexOfMissing(text) >= 0;
-  return literal(text, isPlain ? TEXT : { kind: 'text', collation: collation.name });
+/** A text with characters that its character set lacks is not cut down to that set: it becomes `utf8mb4`. */
+function textIn(text: string, collation: Collation, settings: TextSettings): Literal {
+  const { characterSet, isCaseSensitive } = collation;
+  if (characterSet === UTF8MB4 || characterSet.indexOfMissing(text) < 0) return literal(text, textType(collation));
+  return literal(text, isCaseSensitive ? TEXT : textType(impliedCollation(UTF8MB4, settings)));
+}
+
+export function textType(collation: Collation): SqlType {
+  return collation === BINARY_COLLATION ? BINARY : { kind: 'text', ...collationField(collation) };
+}
+
+/** The collation of a character set that an expression names without one. */
+export function impliedCollation(characterSet: CharacterSet, { usesDefaultCollations }: TextSettings): Collation {
+  return usesDefaultCollations ? defaultCollationOf(characterSet) : exactCollationOf(characterSet);
 }
 
 /** Parses a literal with an introducer, as in `_latin1'a'`. It names the character set of the bytes that were sent. */
 function introduced(tokens: TokenStream, characterSet: CharacterSet): Literal {
   tokens.take();
   const bytes = tokens.bytes();
-  const collation = defaultCollationOf(characterSet);
+  const collation = impliedCollation(characterSet, tokens.settings);
   if (collation === BINARY_COLLATION) return literal(bytes, BINARY);
-  return textIn(decodeOrThrow(bytes, characterSet === UTF8MB3 ? UTF8MB4 : characterSet), collation);
+  return textIn(decodeOrThrow(bytes, characterSet === UTF8MB3 ? UTF8MB4 : characterSet), collation, tokens.settings);
 }
 
 /** A number with more digits is a double. The limit also keeps the time for parsing it short. */

@@ -1,5 +1,5 @@
 import type { ExpressionNode } from './ast';
-import { parse, parseExpressionText } from './parse';
+import { parse, parseCondition } from './parse';
 
 /** Prints an expression with parentheses around each operation. */
 function printed(node: ExpressionNode): string {
@@ -45,7 +45,7 @@ test.each([
   ['d + INTERVAL 1 DAY', "DATE_ADD(d,1,'DAY')"],
   ['a /* no */ + /*!50000 1 */ /*!99999 + 2 */ /*M! + 3 */ -- end', '(a + 1)'],
 ])('%s binds as %s', (sql, expected) => {
-  expect(printed(parseExpressionText(sql))).toBe(expected);
+  expect(printed(parseCondition({ condition: sql }))).toBe(expected);
 });
 
 test.each([

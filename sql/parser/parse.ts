@@ -1,10 +1,12 @@
 import { sqlError, syntaxError, unsupported } from '#kit/sql/errors';
+import type { Check } from '#kit/sql/table';
 
 import type { ExpressionNode, QueryNode, WriteNode } from './ast';
 import { CommonTables } from './common-tables';
 import type { ParsedStatement, StatementNode } from './definition-nodes';
 import { DEFINITION_STATEMENTS, NON_GOALS } from './definitions/parse-definition';
 import type { ExpressionParser } from './expression-parser';
+import { settingsOfStored } from './lexer';
 import { parseCalculation, parseExpression } from './parse-expression';
 import { parseQuery, rejectCalcFoundRows } from './parse-query';
 import { SESSION_STATEMENTS } from './parse-session';
@@ -73,8 +75,8 @@ export function* parseInSteps(tokens: TokenStream): Steps<ParsedStatement> {
 }
 
 /** Parses a text that consists of one expression, for example the condition of a check. */
-export function parseExpressionText(text: string): ExpressionNode {
-  const tokens = new TokenStream(text);
+export function parseCondition(check: Omit<Check, 'name'>): ExpressionNode {
+  const tokens = new TokenStream(check.condition, settingsOfStored(check));
   const node = new Parser(tokens).expression();
   if (!tokens.isAtEnd) throw tokens.error('unexpected text');
   return node;

@@ -100,7 +100,7 @@ export class CommandHandler {
 
   private get settings(): TextSettings {
     const { client, collation, isUtf8Mb4 } = this.session.characterSets;
-    return { characterSet: client, collation, isUtf8Mb4 };
+    return { characterSet: client, collation, usesDefaultCollations: true, isUtf8Mb4 };
   }
 
   private name(bytes: Buffer): string {

@@ -1,13 +1,13 @@
 import type { SqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
-import { DEFAULT_DATABASE } from '#sql/catalogue/schema';
+import { DEFAULT_DATABASE, collationOfDatabase, isSameName } from '#sql/catalogue/schema';
 import { Interruption } from '#sql/executor/interruption';
 import type { SessionEffects, SessionContext } from '#sql/expressions/compile-context';
 import type { ServerInfo } from '#sql/introspection/server-info';
 import { HeldValues } from '#sql/limits/held-values';
 import { MemoryAccount } from '#sql/limits/memory-pool';
 import { PlanCache } from '#sql/planner/plan-cache';
-import { DEFAULT_COLLATION, collationNamed } from '#sql/values/collations';
+import { DEFAULT_COLLATION, collationNamed, collationOf } from '#sql/values/collations';
 import type { SqlType } from '#sql/values/sql-type';
 
 import { NamedLocks } from './named-locks';
@@ -111,11 +111,6 @@ export class SessionState implements SessionContext, SessionSettings {
     return this.variables.parsed.characterSets;
   }
 
-  get collation(): string | undefined {
-    const { collation } = this.characterSets;
-    return collation === DEFAULT_COLLATION.name ? undefined : collation;
-  }
-
   get checksForeignKeys(): boolean {
     return this.variables.isOn('foreign_key_checks');
   }
@@ -141,9 +136,9 @@ export class SessionState implements SessionContext, SessionSettings {
   }
 
   databaseCollation(isGlobal = false): string {
-    const { collations = {} } = this.shared.node.current;
-    const name = this.database.toLowerCase();
-    return !isGlobal && Object.hasOwn(collations, name) ? collations[name]! : DEFAULT_COLLATION.name;
+    const schema = this.shared.node.current;
+    if (isGlobal || !schema.databases.some((name) => isSameName(name, this.database))) return DEFAULT_COLLATION.name;
+    return collationOf({ collation: collationOfDatabase(schema, this.database) }).name;
   }
 
   variable(name: string, isSystem: boolean, isGlobal = false): Value | undefined {

@@ -58,7 +58,7 @@ function prepare(state: SessionState, { name, scope }: VariableAssignment, given
   };
 }
 
-/** A character set that is named without a collation gets its binary collation. */
+/** A character set that is named without a collation gets its default collation. */
 export function changesOfNames(state: SessionState, assignment: NamesAssignment): readonly VariableChange[] {
   const characterSet = characterSetNamed(resolveUtf8(assignment.characterSet ?? 'utf8mb4', state.characterSets));
   const collation =

@@ -3,8 +3,9 @@ import { SqlError, sqlError, unsupported } from '#kit/sql/errors';
 import { type Check, type Table, findColumn } from '#kit/sql/table';
 import { isSameName } from '#sql/catalogue/schema';
 import type { CheckNode } from '#sql/parser/definition-nodes';
-import { parseExpressionText } from '#sql/parser/parse';
+import { parseCondition } from '#sql/parser/parse';
 import { TokenStream } from '#sql/parser/token-stream';
+import { collationField, collationOf } from '#sql/values/collations';
 
 import { SUBQUERY, compileStored, findNondeterministic, nodesIn } from './stored-expression';
 
@@ -25,7 +26,9 @@ export function withCheck(table: Table, node: CheckNode, column?: number): Table
   if (impure === SUBQUERY)
     throw sqlError('ER_SUBQUERIES_NOT_SUPPORTED', 'CHECK does not support subqueries or stored functions');
   if (impure !== undefined) throw notAllowed(impure, name);
-  const check = { name, condition: withoutQualifiers(table, node), ...(isOfColumn && { column }) };
+  // As in MariaDB, the literals have the collation of the table, so that a dump keeps their meaning.
+  const meaning = { ...collationField(collationOf(table)), usesDefaultCollations: true };
+  const check = { name, condition: withoutQualifiers(table, node), ...meaning, ...(isOfColumn && { column }) };
   return { ...table, checks: [...checks, check] };
 }
 
@@ -60,8 +63,8 @@ function quoted(name: string): string {
 }
 
 /** The names of the columns that a check uses, once for each use. */
-export function checkColumns({ condition }: Pick<Check, 'condition'>): string[] {
-  return nodesIn(parseExpressionText(condition)).flatMap((node) => (node.kind === 'column' ? node.name : []));
+export function checkColumns(check: Omit<Check, 'name'>): string[] {
+  return nodesIn(parseCondition(check)).flatMap((node) => (node.kind === 'column' ? node.name : []));
 }
 
 /**
@@ -70,7 +73,7 @@ export function checkColumns({ condition }: Pick<Check, 'condition'>): string[] 
  */
 export function checkChecks(table: Table): void {
   for (const check of table.checks ?? []) {
-    compileStored(parseExpressionText(check.condition), table);
+    compileStored(parseCondition(check), table);
     const automatic = checkColumns(check).find((name) => table.columns[findColumn(table, name)!]!.isAutoIncrement);
     if (automatic !== undefined) throw notAllowed('AUTO_INCREMENT', automatic);
     const cascaded = checkColumns(check).find((name) => isChangedByAction(table, findColumn(table, name)!));

@@ -18,7 +18,7 @@ import {
 
 import { compileStored, findNondeterministic } from './stored-expression';
 
-/** The name under which a table or a database stores a collation. The default is not stored. */
+/** The name under which a table or a database stores a collation; `undefined` for `utf8mb4_0900_bin`. */
 export function storedCollation(collation: string | undefined): string | undefined {
   return collationField(collationOf({ collation })).collation;
 }

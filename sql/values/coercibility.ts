@@ -4,7 +4,7 @@ import { type SqlError, sqlError } from '#kit/sql/errors';
 
 import { ASCII, type CharacterSet, LATIN1, UTF8MB3, UTF8MB4 } from './character-sets';
 import { BINARY_COLLATION, type Collation, collationField, collationNamed, collationOf } from './collations';
-import { Coercibility, type SqlType, TEXT, isString } from './sql-type';
+import { Coercibility, type SqlType, isString } from './sql-type';
 
 interface Candidate {
   readonly collation: Collation;
@@ -31,7 +31,7 @@ export function stringTypeOf(types: readonly SqlType[], operation = 'concat'): S
       type.declared?.name === 'bit' ? { kind: 'binary', coercibility: Coercibility.IMPLICIT } : type,
     )
     .filter(isString);
-  if (strings.length === 0) return TEXT;
+  if (strings.length === 0) return { kind: 'text', coercibility: Coercibility.NUMERIC };
   const { collation, coercibility } = strings.map(candidateOf).reduce((left, right) => merge(left, right, operation));
   const strength = coercibility === Coercibility.COERCIBLE ? {} : { coercibility };
   // Bytes that lose against a text are converted to its character set.

@@ -1,4 +1,4 @@
-/** Collations: the rules by which texts compare. The default compares code points, and needs no table. */
+/** Collations: the rules by which texts compare. */
 import { type SqlError, sqlError, unsupported } from '#kit/sql/errors';
 
 import {
@@ -91,32 +91,37 @@ function define(characterSet: CharacterSet, name: string, id: number, weights: W
   };
 }
 
-export const DEFAULT_COLLATION = define(UTF8MB4, 'utf8mb4_0900_bin', 309, CODE_POINTS, 'utf8mb4_nopad_bin');
+/**
+ * The collation of new databases and connections, as in MySQL 8. MySQL uses the weights of Unicode 9. Those of Unicode
+ * 14 differ for characters that were added or moved since.
+ */
+export const DEFAULT_COLLATION = define(UTF8MB4, 'utf8mb4_0900_ai_ci', 255, UCA_1400, 'utf8mb4_uca1400_nopad_ai_ci');
+/** The collation of a type or a stored object that names none. Stored keys depend on this, so it never changes. */
+export const CODE_POINT_COLLATION = define(UTF8MB4, 'utf8mb4_0900_bin', 309, CODE_POINTS, 'utf8mb4_nopad_bin');
 export const BINARY_COLLATION = define(BINARY_CHARACTER_SET, 'binary', 63, CODE_POINTS);
 
 /** All collations. The first one of each character set is its default. */
 export const COLLATIONS: readonly Collation[] = [
   DEFAULT_COLLATION,
+  CODE_POINT_COLLATION,
   define(UTF8MB4, 'utf8mb4_bin', 46, CODE_POINTS),
   define(UTF8MB4, 'utf8mb4_general_ci', 45, GENERAL),
   define(UTF8MB4, 'utf8mb4_unicode_ci', 224, UCA_400),
   define(UTF8MB4, 'utf8mb4_unicode_520_ci', 246, UCA_520),
   define(UTF8MB4, 'utf8mb4_uca1400_ai_ci', 2304, UCA_1400),
-  // MySQL uses the weights of Unicode 9. Those of Unicode 14 differ for characters that were added or moved since.
-  define(UTF8MB4, 'utf8mb4_0900_ai_ci', 255, UCA_1400, 'utf8mb4_uca1400_nopad_ai_ci'),
+  define(UTF8MB3, 'utf8mb3_general_ci', 33, GENERAL),
   define(UTF8MB3, 'utf8mb3_nopad_bin', 1107, CODE_POINTS),
   define(UTF8MB3, 'utf8mb3_bin', 83, CODE_POINTS),
-  define(UTF8MB3, 'utf8mb3_general_ci', 33, GENERAL),
   define(UTF8MB3, 'utf8mb3_unicode_ci', 192, UCA_400),
   define(UTF8MB3, 'utf8mb3_unicode_520_ci', 214, UCA_520),
   define(UTF8MB3, 'utf8mb3_uca1400_ai_ci', 2048, UCA_1400),
+  define(LATIN1, 'latin1_swedish_ci', 8, LATIN1_SWEDISH),
   define(LATIN1, 'latin1_nopad_bin', 1071, LATIN1_BIN),
   define(LATIN1, 'latin1_bin', 47, LATIN1_BIN),
-  define(LATIN1, 'latin1_swedish_ci', 8, LATIN1_SWEDISH),
   define(LATIN1, 'latin1_general_ci', 48, weightFunction(tables.LATIN1_GENERAL)),
+  define(ASCII, 'ascii_general_ci', 11, (text) => text.replace(/[a-z]+/g, (letters) => letters.toUpperCase())),
   define(ASCII, 'ascii_nopad_bin', 1089, CODE_POINTS),
   define(ASCII, 'ascii_bin', 65, CODE_POINTS),
-  define(ASCII, 'ascii_general_ci', 11, (text) => text.replace(/[a-z]+/g, (letters) => letters.toUpperCase())),
   BINARY_COLLATION,
 ];
 
@@ -127,17 +132,20 @@ const BY_NAME = new Map(
   ]),
 );
 // MySQL does not have this name, but the text of a stored view or check can.
-BY_NAME.set('utf8mb3_0900_bin', defaultCollationOf(UTF8MB3));
+BY_NAME.set('utf8mb3_0900_bin', exactCollationOf(UTF8MB3));
 
 /** Finds a collation by its name in MySQL or MariaDB, in any case. */
 export function findCollation(name: string): Collation | undefined {
   return BY_NAME.get(name) ?? BY_NAME.get(name.toLowerCase().replace(/^utf8_/, 'utf8mb3_'));
 }
 
-const MARIADB_ID_OF_DEFAULT = 1070;
+const BY_MARIADB_ID = new Map([
+  [1070, CODE_POINT_COLLATION],
+  [2308, DEFAULT_COLLATION],
+]);
 
 export function findCollationById(id: number): Collation | undefined {
-  return id === MARIADB_ID_OF_DEFAULT ? DEFAULT_COLLATION : COLLATIONS.find((collation) => collation.id === id);
+  return BY_MARIADB_ID.get(id) ?? COLLATIONS.find((collation) => collation.id === id);
 }
 
 /**
@@ -201,15 +209,20 @@ export function defaultCollationNamed(characterSet: string): Collation {
 
 /** The collation of a type, a table or a database. */
 export function collationOf({ collation }: { readonly collation?: string | undefined }): Collation {
-  return collation === undefined ? DEFAULT_COLLATION : collationNamed(collation);
+  return collation === undefined ? CODE_POINT_COLLATION : collationNamed(collation);
 }
 
-/** The inverse of `collationOf`, to spread into a type. The default has no field. */
+/** The inverse of `collationOf`, to spread into a type. */
 export function collationField(collation: Collation): { readonly collation?: string } {
-  return collation === DEFAULT_COLLATION ? {} : { collation: collation.name };
+  return collation === CODE_POINT_COLLATION ? {} : { collation: collation.name };
 }
 
-/** The collation of a character set that is named without one: binary, NO PAD. */
+/** The collation of a character set that is named without one. */
 export function defaultCollationOf(characterSet: CharacterSet): Collation {
   return COLLATIONS.find((collation) => collation.characterSet === characterSet)!;
+}
+
+/** The collation of a character set in which only identical texts are equal: binary, NO PAD. */
+export function exactCollationOf(characterSet: CharacterSet): Collation {
+  return COLLATIONS.find((each) => each.characterSet === characterSet && each.isCaseSensitive && !each.padsSpace)!;
 }

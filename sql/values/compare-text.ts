@@ -1,5 +1,5 @@
 /**
- * The collation of all text: texts compare by their code points, as their UTF-8 bytes do. Upper and lower case differ,
+ * Compares texts by their code points, which is the order of their UTF-8 bytes. Upper and lower case differ,
  * and so do spaces at the end. MySQL calls it `utf8mb4_0900_bin`, MariaDB `utf8mb4_nopad_bin`.
  */
 export function compareText(left: string, right: string): number {

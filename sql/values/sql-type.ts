@@ -16,7 +16,7 @@ export interface SqlType {
   readonly scale?: number;
   /** A date with a time whose values have no fraction if it is zero, as `FROM_UNIXTIME` of a double. */
   readonly omitsZeroFraction?: boolean;
-  /** Text: the name of the collation. Missing: the default. */
+  /** Text: the name of the collation. Missing: `utf8mb4_0900_bin`. */
   readonly collation?: string;
   /** The type of the column, if the values are those of a column, unchanged. */
   readonly declared?: ColumnType;

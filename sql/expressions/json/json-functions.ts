@@ -6,7 +6,7 @@ import { VALUE_BYTES_MAX } from '#sql/limits/value-size';
 import { UTF8MB4 } from '#sql/values/character-sets';
 import { toText } from '#sql/values/convert';
 import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from '#sql/values/json-text';
-import type { SqlType } from '#sql/values/sql-type';
+import { Coercibility, type SqlType } from '#sql/values/sql-type';
 
 import type { SessionContext } from '../compile-context';
 import { type Expression, deriveExpression } from '../expression';
@@ -14,10 +14,13 @@ import { type SqlFunction, strict, wrongCount } from '../functions/define-functi
 import { limited } from '../functions/text-functions';
 import { BOOLEAN, INT } from '../integer-types';
 import { tooComplex } from '../like-pattern';
-import { COERCIBLE_TEXT, SYSTEM_TEXT, stringForm } from '../strings';
+import { COERCIBLE_TEXT, stringForm } from '../strings';
 import { canWarn, warn } from '../warnings';
 import { JSON_CHANGES } from './json-changes';
 import { type Path, parsePath } from './json-path';
+
+/** As in MySQL, case matters in a text that comes from JSON, unless it is compared with a column. */
+const JSON_TEXT: SqlType = { kind: 'text', coercibility: Coercibility.SYSCONST };
 
 /**
  * Defines a function of documents, which are followed by paths.
@@ -61,7 +64,7 @@ function atPath(
 
 /** A part of a document has the collation of the document. */
 function textLike([document]: readonly Expression[]): SqlType {
-  return document!.type.kind === 'text' ? stringForm([document!], 'json').type : SYSTEM_TEXT;
+  return document!.type.kind === 'text' ? stringForm([document!], 'json').type : JSON_TEXT;
 }
 
 /** Each selected item can be as large as the document, so the result is measured while it grows. */
@@ -152,11 +155,11 @@ export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
     if (typeof json !== 'string' || json === 'null') return null;
     return json === 'true' ? '1' : json === 'false' ? '0' : unquoted(json);
   }),
-  JSON_UNQUOTE: strict(['text'], SYSTEM_TEXT, (text) => {
+  JSON_UNQUOTE: strict(['text'], JSON_TEXT, (text) => {
     const json = text.trimStart()[0] === '"' ? parseJson(text) : undefined;
     return typeof json === 'string' ? unquoted(json) : text;
   }),
-  JSON_QUOTE: strict(['value'], SYSTEM_TEXT, (value) => (typeof value === 'string' ? JSON.stringify(value) : null)),
+  JSON_QUOTE: strict(['value'], JSON_TEXT, (value) => (typeof value === 'string' ? JSON.stringify(value) : null)),
   JSON_TYPE: atPath([1, 1], COERCIBLE_TEXT, typeName),
   JSON_LENGTH: atPath([1, 2], INT, (json) => (typeof json === 'string' ? 1n : BigInt(json.items.length))),
   JSON_KEYS: atPath([1, 2], JSON_TYPE, (json) =>

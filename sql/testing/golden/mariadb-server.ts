@@ -11,7 +11,7 @@ import { SqlClient } from '#sql/protocol/sql-client';
 /** The settings in which MariaDB's defaults differ from TypeKV's, and those that make it fast. */
 const SETTINGS = [
   '--character-set-server=utf8mb4',
-  '--collation-server=utf8mb4_nopad_bin',
+  '--collation-server=utf8mb4_uca1400_nopad_ai_ci',
   '--default-time-zone=+00:00',
   '--innodb-flush-log-at-trx-commit=0',
   '--innodb-log-file-size=8M',

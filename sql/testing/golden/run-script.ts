@@ -5,7 +5,7 @@ import { SqlServerError, type ColumnDefinition, type RawSqlResponse, SqlClient }
 import type { Block, Statement, Tag } from './script';
 
 /** The collation that is TypeKV's default, by its name in MariaDB. */
-const COLLATION = 'utf8mb4_nopad_bin';
+const COLLATION = 'utf8mb4_uca1400_nopad_ai_ci';
 
 /** The database in which each script begins. It is empty then. */
 const DATABASE = 'golden';

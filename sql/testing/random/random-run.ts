@@ -54,9 +54,9 @@ export function isError(answer: string): boolean {
 /** Gives the connection an empty database. */
 export async function reset(client: SqlClient, database: string): Promise<void> {
   await client.query('ROLLBACK');
-  await client.query('SET NAMES utf8mb4 COLLATE utf8mb4_nopad_bin');
+  await client.query('SET NAMES utf8mb4 COLLATE utf8mb4_uca1400_nopad_ai_ci');
   await client.query(`DROP DATABASE IF EXISTS ${database}`);
-  await client.query(`CREATE DATABASE ${database} COLLATE utf8mb4_nopad_bin`);
+  await client.query(`CREATE DATABASE ${database} COLLATE utf8mb4_uca1400_nopad_ai_ci`);
   await client.query(`USE ${database}`);
 }
 
