@@ -31,16 +31,16 @@ export async function runLines(
   return client.run(async (inner) => {
     const transaction = new Transaction(inner);
     const outputs: string[] = [];
-    for (const statement of statements) outputs.push(await statement.run(transaction).catch(refuseLongKey));
+    for (const statement of statements) outputs.push(await statement.run(transaction).catch(refuseTooLarge));
     if (end === 'rollback') transaction.rollback();
     return outputs.join('') + endOf(end!, statements);
   }, timeoutMs);
 }
 
-/** The client checks the length of a key itself, so no store refuses it. */
-function refuseLongKey(error: unknown): never {
-  const isTooLong = error instanceof TypeKVError && error.code === 'KeyTooLarge';
-  throw isTooLong ? new RequestRefused(error.message) : error;
+/** The client checks the sizes of keys, values and transactions itself, so no store refuses them. */
+function refuseTooLarge(error: unknown): never {
+  const isTooLarge = error instanceof TypeKVError && ['KeyTooLarge', 'InvalidArgument'].includes(error.code);
+  throw isTooLarge ? new RequestRefused(error.message) : error;
 }
 
 function endOf(end: string, statements: readonly Statement[]): string {

@@ -1,6 +1,7 @@
 import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { TrackedTransaction } from '#sql/catalogue/tracked-transaction';
+import { TypeKVError } from '#kit/errors';
 import { sqlError } from '#kit/sql/errors';
 import type { MemoryAccount } from '#sql/limits/memory-pool';
 
@@ -106,6 +107,20 @@ export class SessionTransaction {
       throw error;
     } finally {
       if (this.savepoints.length === 0) tracked.transaction.releaseSavepoints();
+    }
+  }
+
+  /**
+   * Yields the rows of a query. If its locks make the transaction too large, it gives them back, so that the
+   * transaction can still write. After any other error they stay, as in InnoDB.
+   */
+  async *read<Batch>({ transaction }: TrackedTransaction, rows: AsyncIterable<Batch>): AsyncGenerator<Batch> {
+    const savepoint = transaction.savepoint();
+    try {
+      yield* rows;
+    } catch (error) {
+      if (error instanceof TypeKVError && error.code === 'InvalidArgument') transaction.rollbackTo(savepoint);
+      throw error;
     }
   }
 

@@ -4,12 +4,11 @@
  */
 import { RequestRefused } from '#cluster/client/request-refused';
 import { bytesOf } from '#kit/bytes';
-import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';
-import { Op, type PrewriteRequest } from '#kit/wire/kvrpc';
+import { MAX_BATCH_BYTES } from '#kit/limits';
+import type { PrewriteRequest } from '#kit/wire/kvrpc';
 
 import type { ClientTransaction } from './client-transaction';
 import { decoder, get, put, started, formatEntries } from './testing/sample-transactions';
-import { WriteBuffer } from './write-buffer';
 
 test('a transaction that only reads commits without a request', async () => {
   const { cluster, client } = await started();
@@ -95,13 +94,15 @@ test('large values are sent in several requests, so that each fits into a messag
   expect((await cluster.clock.run(run())).kind).toBe('committed');
 });
 
-test('a transaction with too many keys is refused before any request', async () => {
+test('the largest value that a transaction accepts can be committed, also with a longer primary key', async () => {
   const { cluster, client } = await started();
   const transaction = await cluster.clock.run(client.begin());
-  const mutation = { op: Op.Put, key: new Uint8Array(MAX_TRANSACTION_KEY_BYTES), value: bytesOf('v') };
-  jest.spyOn(WriteBuffer.prototype, 'all').mockReturnValueOnce(Array.from({ length: 11_000 }, () => mutation));
-  await expect(transaction.commit()).rejects.toMatchObject({ code: 'InvalidArgument' });
-  expect(cluster.calls).toEqual([]);
+  const largest = MAX_BATCH_BYTES - 207;
+  transaction.put(bytesOf('a'.repeat(100)), bytesOf('v'));
+  expect(() => transaction.put(bytesOf('b'), new Uint8Array(largest + 1))).toThrow('use a smaller one');
+  transaction.put(bytesOf('b'), new Uint8Array(largest));
+  expect(() => transaction.lock(bytesOf('a'.repeat(101)))).toThrow('use a smaller one');
+  expect((await cluster.clock.run(transaction.commit())).kind).toBe('committed');
 });
 
 test('if a store refuses a request, the commit is rejected, and no lock stays', async () => {

@@ -24,3 +24,21 @@ test('scans between writes, locks and rollbacks find the puts that a look at eve
     expect(buffer.hasIn(range)).toBe(written.length > 0);
   }
 });
+
+test('a key beyond the limit is refused; overwrites need no room, and a rollback gives room back', () => {
+  const buffer = new WriteBuffer();
+  const lock = (i: number): void => {
+    const key = bytesOf(String(i).padEnd(3_600, '.'));
+    buffer.set({ op: Op.Lock, key, value: key });
+  };
+  const fitting = 10_907;
+  for (let i = 1; i < fitting; i++) lock(i);
+  const savepoint = buffer.savepoint();
+  lock(fitting);
+  lock(1);
+  expect(() => lock(0)).toThrow(`${fitting + 1} keys, which are too many`);
+  expect(buffer.keyIds()).toHaveLength(fitting);
+  buffer.rollbackTo(savepoint);
+  lock(0);
+  expect(() => lock(fitting)).toThrow('too many');
+});

@@ -1,26 +1,77 @@
 import { compareBytes, copyBytes, keyId } from '#kit/bytes';
+import { encodedLength } from '#kit/codec/memcomparable';
 import type { KeyRange, KeyValue } from '#kit/engine';
+import { TypeKVError } from '#kit/errors';
+import { MAX_BATCH_BYTES } from '#kit/limits';
 import { type Mutation, Op } from '#kit/wire/kvrpc';
+
+/** The fixed cost of committing or rolling back one key, in bytes. That also writes the encoded key three times. */
+const MUTATION_BYTES = 128;
+
+/**
+ * Limits a transaction to about 640,000 keys of 20 bytes. Readers wait for its locks during the whole commit, and must
+ * resolve them if its client crashes.
+ */
+const COMMIT_BYTES_MAX = 128 * 1024 * 1024;
+
+/** What a store counts for the prewrite of one put, besides its keys and its value. See `checkBatchSize`. */
+const PREWRITE_BYTES = 89;
+
+/** The running size of a transaction. */
+interface Size {
+  readonly commitBytes: number;
+  /** The largest prewrite of a single key so far, without the primary key in its lock. */
+  readonly prewriteBytesMax: number;
+  /** The length of the longest key. Any key may become the primary key. */
+  readonly keyBytesMax: number;
+}
 
 /** Buffers the writes of a transaction in the client until it commits. It keeps the last write of each key. */
 export class WriteBuffer {
   /** By `keyId`. */
   private readonly mutations = new Map<string, Mutation>();
   /**
-   * The undo log: for each write since the first savepoint, the mutation that it replaced. `undefined` if there is no
-   * savepoint.
+   * The undo log: for each write since the first savepoint, the mutation and the size that it replaced. `undefined` if
+   * there is no savepoint.
    */
-  private replaced: { readonly id: string; readonly mutation: Mutation | undefined }[] | undefined;
+  private replaced: { readonly id: string; readonly mutation: Mutation | undefined; readonly size: Size }[] | undefined;
   /** The ids of the puts and deletes. Some may have been undone since. */
   private readonly written = new SortedIds();
+  private size: Size = { commitBytes: 0, prewriteBytesMax: 0, keyBytesMax: 0 };
 
-  /** Copies the bytes: the caller may use its arrays again before the commit. */
+  /**
+   * Copies the bytes: the caller may use its arrays again before the commit.
+   * @throws TypeKVError `InvalidArgument` if the transaction would be too large to commit. Then nothing has changed
+   */
   set({ op, key, value }: Mutation): void {
     const id = keyId(key);
     const mutation = this.mutations.get(id);
-    this.replaced?.push({ id, mutation });
+    const keyBytes = encodedLength(key);
+    const size = {
+      commitBytes: this.size.commitBytes + (mutation === undefined ? 3 * keyBytes + MUTATION_BYTES : 0),
+      prewriteBytesMax: Math.max(this.size.prewriteBytesMax, 2 * keyBytes + value.length + PREWRITE_BYTES),
+      keyBytesMax: Math.max(this.size.keyBytesMax, key.length),
+    };
+    this.checkSize(size);
+
+    this.replaced?.push({ id, mutation, size: this.size });
+    this.size = size;
     if (op !== Op.Lock && (mutation?.op ?? Op.Lock) === Op.Lock) this.written.add(id);
     this.mutations.set(id, { op, key: copyBytes(key), value: copyBytes(value) });
+  }
+
+  private checkSize({ commitBytes, prewriteBytesMax, keyBytesMax }: Size): void {
+    if (commitBytes > COMMIT_BYTES_MAX)
+      throw new TypeKVError(
+        'InvalidArgument',
+        `the transaction writes ${this.mutations.size + 1} keys, which are too many: use several transactions`,
+      );
+    const bytes = prewriteBytesMax + keyBytesMax;
+    if (bytes > MAX_BATCH_BYTES)
+      throw new TypeKVError(
+        'InvalidArgument',
+        `a value needs ${bytes} bytes with its key and its lock; the maximum is ${MAX_BATCH_BYTES}: use a smaller one`,
+      );
   }
 
   /** Creates a savepoint. Its value is the current length of the undo log. */
@@ -31,7 +82,8 @@ export class WriteBuffer {
 
   /** Undoes the writes after a savepoint, the last one first. */
   rollbackTo(savepoint: number): void {
-    for (const { id, mutation } of this.replaced?.splice(savepoint).reverse() ?? []) {
+    for (const { id, mutation, size } of this.replaced?.splice(savepoint).reverse() ?? []) {
+      this.size = size;
       if (mutation === undefined) this.mutations.delete(id);
       else this.mutations.set(id, mutation);
     }
