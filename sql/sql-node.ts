@@ -55,6 +55,7 @@ export class SqlNode {
       turns: new KeyTurns(runtime, WAITERS_MAX),
       lockWaiters: new Map(),
     };
+    node.onNewTerm = () => this.shared.sessions.forEach((session) => session.endIfLockLapsed());
   }
 
   start(): Promise<void> {

@@ -1,5 +1,6 @@
 import { Backoff } from '#cluster/client/backoff';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
+import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome';
 import { OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
 import { sqlError } from '#kit/sql/errors';
 import type { Schema } from '#kit/sql/schema';
@@ -17,6 +18,8 @@ export interface ChangeOptions {
   readonly interruption?: Interruption;
   /** Writes other keys in the transaction of the change. */
   readonly write?: (transaction: ClientTransaction, edited: Schema) => Promise<void>;
+  /** Commits the transaction of the change, for example within a fence. Default: a plain commit. */
+  readonly commit?: (transaction: ClientTransaction) => Promise<CommitOutcome>;
   /** Is called when the change has taken effect. An error after that does not undo it. */
   readonly onCommit?: () => void;
 }
@@ -79,7 +82,7 @@ export async function repeatUntil(
 async function attempt(
   node: SchemaNode,
   edit: (schema: Schema) => Schema,
-  { write, onCommit }: ChangeOptions,
+  { write, commit = (transaction) => transaction.commit(), onCommit }: ChangeOptions,
 ): Promise<boolean> {
   const transaction = await node.client.begin();
   const old = await readSchema(transaction);
@@ -102,7 +105,7 @@ async function attempt(
   }
   if (write !== undefined) await write(transaction, edited);
   transaction.put(SCHEMA_KEY, encodeSchema(withFormat({ ...edited, version: old.version + 1 })));
-  const outcome = await transaction.commit();
+  const outcome = await commit(transaction);
   if (outcome.kind === 'unknown')
     throw new OutcomeUnknown('the change of the schema has no answer: it may have taken effect');
   if (outcome.kind === 'aborted') return false;

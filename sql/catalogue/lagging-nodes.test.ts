@@ -118,7 +118,8 @@ test('a server that returns while its old table locks are being removed keeps it
     await returned.run('LOCK TABLES u WRITE');
     return begin();
   });
-  await expect(clock.run(run(lagging, 'SELECT * FROM t'))).rejects.toMatchObject({ code: 1205 });
+  await clock.run(run(lagging, 'SELECT * FROM t'));
+  await expect(clock.run(run(lagging, 'SELECT * FROM u'))).rejects.toMatchObject({ code: 1205 });
   await clock.run(returned.run('INSERT INTO u VALUES (1, 1)'));
 });
 

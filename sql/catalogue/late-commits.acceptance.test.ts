@@ -110,7 +110,8 @@ describe('a commit without an answer, whose node renews its lease,', () => {
   /** The prewrite arrives after the statement, which runs on the same node. */
   async function arriveAfter(sql: string) {
     const cluster = await setUp(PROTOCOLS[0]!);
-    const { clock, link, send, first, run } = cluster;
+    const { clock, link, send, nodes, first, run } = cluster;
+    await clock.run(nodes[0]!.start());
     const delayed: Parameters<Send>[] = [];
     link.send = async (...call) => {
       if (call[0] === 'kvPrewrite') delayed.push(call);

@@ -15,6 +15,8 @@ export class TrackedTransaction {
    */
   outdatedAtMs: number | undefined;
   isCommitting = false;
+  /** Whether the transaction relies on a lock, and so may commit only in the present term of the node's lease. */
+  needsLeaseTerm = false;
   /**
    * Whether the transaction must not commit: it delayed a schema change for too long, one of its tables was dropped or
    * changed while the node had no lease, or the node has given up its lease.

@@ -1,5 +1,6 @@
 import type { Schema } from '#kit/sql/schema';
 import type { AutoIdAllocator } from '#sql/catalogue/auto-id-allocator';
+import type { ChangeOptions } from '#sql/catalogue/change-schema';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { SchemaUpkeep } from '#sql/catalogue/schema-upkeep';
 import type { Interruption } from '#sql/executor/interruption';
@@ -17,6 +18,8 @@ export interface DefinitionContext {
   /** Runs the jobs of multi-step schema changes. */
   readonly upkeep: SchemaUpkeep;
   readonly interruption: Interruption;
+  /** Commits a version of the schema, unless a lock of the session has lapsed. */
+  readonly commit: NonNullable<ChangeOptions['commit']>;
   readonly settings: SessionSettings;
   readonly planner: (schema: Schema) => Planner;
 }

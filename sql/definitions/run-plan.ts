@@ -146,10 +146,11 @@ class PlanRun {
   }
 
   private change(edit: (schema: Schema) => Schema, isLast = (): boolean => false): Promise<void> {
-    const { node, interruption } = this.context;
+    const { node, interruption, commit } = this.context;
     interruption.throwIfAborted();
     return changeSchema(node, edit, {
       interruption,
+      commit,
       write: async (transaction, edited) => (isLast() ? this.plan.write?.(transaction, edited) : undefined),
       onCommit: () => (this.isPublished = isLast()),
     });

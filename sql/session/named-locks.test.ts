@@ -28,7 +28,8 @@ test('a named lock ends with its connection, and with the lease of its server', 
   expect(await other.run("SELECT GET_LOCK('b', 20)")).toBe('1');
   first.link.isCut = false;
   await pass(1_000);
-  expect(await cutOff.run("SELECT RELEASE_LOCK('b'), IS_FREE_LOCK('b')")).toBe('0 0');
+  await expect(cutOff.run("SELECT RELEASE_LOCK('b')")).rejects.toThrow('have expired');
+  expect(await other.run("SELECT RELEASE_LOCK('b')")).toBe('1');
 });
 
 test('a statement that is repeated after a conflict gets or releases its lock only once', async () => {

@@ -2,11 +2,13 @@
 import { sqlError } from '#kit/sql/errors';
 import type { Schema } from '#kit/sql/schema';
 import { isSameName } from '#sql/catalogue/schema';
+import { TrackedTransaction } from '#sql/catalogue/tracked-transaction';
 import type { QueryNode, TableName } from '#sql/parser/ast';
 import type { DefinitionNode } from '#sql/parser/definition-nodes';
 import { parse } from '#sql/parser/parse';
 import type { LockTablesNode } from '#sql/parser/session-nodes';
 import { executeDefinition } from '#sql/definitions/define';
+import type { DefinitionContext } from '#sql/definitions/definition-context';
 
 import type { SessionState } from './session-state';
 import type { StatementRun } from './statement-run';
@@ -32,13 +34,14 @@ export async function runDefinition(state: SessionState, run: StatementRun, node
         tableLocks.check({ database: run.databaseOf(table), name: table.name, mode: 'write' });
     }),
   );
-  const context = {
+  const context: DefinitionContext = {
     node: shared.node,
     ids: shared.ids,
     upkeep: shared.upkeep,
     databaseOf: (table: TableName) => run.databaseOf(table),
     nowMs: state.startedAtMs,
     interruption: run.interruption,
+    commit: (change) => state.lockLease.commit(new TrackedTransaction(change, shared.node.current)),
     settings: state,
     planner: (schema: Schema) => run.planner(schema),
   };

@@ -10,6 +10,7 @@ import { PlanCache } from '#sql/planner/plan-cache';
 import { DEFAULT_COLLATION, collationNamed, collationOf } from '#sql/values/collations';
 import type { SqlType } from '#sql/values/sql-type';
 
+import { LockLease } from './lock-lease';
 import { NamedLocks } from './named-locks';
 import { SessionTransaction } from './session-transaction';
 import type { ConnectionCharacterSets, SessionSettings, SqlMode } from './settings';
@@ -42,6 +43,7 @@ export class SessionState implements SessionContext, SessionSettings {
   readonly userVariables: UserVariables;
   readonly variables: Variables;
   readonly transaction: SessionTransaction;
+  readonly lockLease: LockLease;
   readonly tableLocks: TableLocks;
   readonly namedLocks: NamedLocks;
   /** The user variables and the savepoints. */
@@ -83,11 +85,12 @@ export class SessionState implements SessionContext, SessionSettings {
         ['warning_count', () => BigInt(this.warnings.count)],
       ]),
     );
-    this.tableLocks = new TableLocks(shared, connectionId, () => ({
+    this.lockLease = new LockLease(shared.node);
+    this.tableLocks = new TableLocks(shared, connectionId, this.lockLease, () => ({
       interruption: this.interruption,
       timeoutMs: Number(this.variables.value('lock_wait_timeout')) * 1_000,
     }));
-    this.namedLocks = new NamedLocks(shared, connectionId);
+    this.namedLocks = new NamedLocks(shared, connectionId, this.lockLease);
     this.transaction = new SessionTransaction(shared.node, this.variables, this.stateMemory, (tracked) =>
       this.tableLocks.commit(tracked),
     );

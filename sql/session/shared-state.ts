@@ -24,6 +24,7 @@ export interface SessionActivity {
 export interface OpenSession {
   readonly activity: SessionActivity;
   kill(target: 'query' | 'connection'): void;
+  endIfLockLapsed(): void;
   close(): void;
 }
 

@@ -81,9 +81,8 @@ test('the locks of a server end with its lease, and their holder is told', async
   await pass(SCHEMA_TIMES.leaseMs);
   expect(write.outcome).toBe('1');
   first.link.isCut = false;
-  await expect(holder.run('COMMIT')).rejects.toThrow('The table locks were lost');
-  await expect(holder.run('SELECT * FROM t')).rejects.toThrow('The table locks were lost');
-  expect(await holder.run('UNLOCK TABLES', 'SELECT * FROM t')).toBe('1 11');
+  await expect(holder.run('COMMIT')).rejects.toThrow('have expired');
+  expect(await other.run('SELECT * FROM t')).toBe('1 11');
 });
 
 test('a server that stops releases its locks at once', async () => {

@@ -4,7 +4,7 @@
  *
  * A transaction has no effect before its commit. So a lock does not wait for open transactions: their commits wait for
  * the lock. `LOCK TABLES` returns when every server has loaded the lock, and a server reports that only after its
- * commits in flight have ended (see `SchemaNode`). A lock is valid for as long as its server has a lease.
+ * commits in flight have ended (see `SchemaNode`). A lock is valid for one term of its server's lease (`LockLease`).
  */
 import { Backoff } from '#cluster/client/backoff';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
@@ -17,6 +17,7 @@ import { startTimeMs, readLeases, readLiveLeases } from '#sql/catalogue/leases';
 import type { TrackedTransaction } from '#sql/catalogue/tracked-transaction';
 import type { Interruption } from '#sql/executor/interruption';
 
+import type { LockHold, LockLease } from './lock-lease';
 import type { SharedState } from './shared-state';
 
 /** A table or view, and what a statement does with it. */
@@ -46,6 +47,8 @@ const nameOf = ({ database, name }: Omit<TableAccess, 'mode'>): string => `${dat
 export class TableLocks {
   isWaiting = false;
   private held: readonly TableLock[] = [];
+  /** Is set while the schema may have the locks of `held`. */
+  private hold: LockHold | undefined;
   /** The tables whose rows each transaction has changed. */
   private readonly written = new WeakMap<TrackedTransaction, Set<Table>>();
 
@@ -53,6 +56,7 @@ export class TableLocks {
   constructor(
     private readonly shared: SharedState,
     private readonly connection: number,
+    private readonly lease: LockLease,
     private readonly limits: () => { readonly interruption: Interruption; readonly timeoutMs: number },
   ) {}
 
@@ -70,6 +74,7 @@ export class TableLocks {
       for (let other = await this.tryToLock(); other !== undefined; other = await this.tryToLock())
         await this.untilReleased(other);
       await this.untilNoLateCommit(node.current.version);
+      await this.lease.confirm();
     } catch (error) {
       this.unlock().catch(() => undefined);
       throw error;
@@ -81,11 +86,15 @@ export class TableLocks {
     const { node } = this.shared;
     let other: TableLock | undefined;
     // Without a lease, others would take the new locks for those of a dead server.
-    await node.refresh();
+    await node.confirmSchema();
+    const hold = (this.hold = this.lease.hold(node.term));
     await changeSchema(node, (schema) => {
       other = this.held.map(({ table, mode }) => this.conflictOf(schema, table, mode)).find(Boolean);
       return other === undefined ? { ...schema, locks: [...(schema.locks ?? []), ...this.held] } : schema;
     });
+    if (other === undefined) return undefined;
+    await this.lease.end(hold);
+    this.hold = undefined;
     return other;
   }
 
@@ -103,8 +112,15 @@ export class TableLocks {
 
   async unlock(): Promise<void> {
     if (!this.isHolding) return;
+    const { hold } = this;
     this.held = [];
-    await this.shared.releases.run(this.connection, () => this.remove((lock) => this.isOwn(lock)));
+    this.hold = undefined;
+    if (hold === undefined) return;
+    await this.shared.releases.run(this.connection, async () => {
+      await this.lease.end(hold);
+      await this.remove((lock) => this.isOwn(lock));
+    });
+    this.lease.check();
   }
 
   private remove(isRemoved: (lock: TableLock) => boolean, options?: ChangeOptions): Promise<void> {
@@ -146,7 +162,6 @@ export class TableLocks {
     if (current.locks === undefined && !this.isHolding) return;
     const table = nameOf(access);
     if (this.isHolding) {
-      this.checkNotLost();
       const own = this.held.filter((lock) => lock.table === table);
       if (own.length === 0 && isNamed)
         throw sqlError('ER_TABLE_NOT_LOCKED', `Table '${access.name}' was not locked with LOCK TABLES`);
@@ -158,12 +173,6 @@ export class TableLocks {
     }
     const other = this.conflictOf(current, table, access.mode);
     if (other !== undefined) throw new TableLocked(other);
-  }
-
-  private checkNotLost(): void {
-    if (this.shared.node.current.locks?.some((lock) => this.isOwn(lock)) === true) return;
-    const reason = 'The table locks were lost, because this server did not reach the cluster for too long';
-    throw sqlError('ER_UNKNOWN_ERROR', `${reason}. Run UNLOCK TABLES, and lock the tables again`);
   }
 
   /** Checks each table that the transaction is about to write, and notes it for `commit`. */
@@ -180,8 +189,7 @@ export class TableLocks {
   /** Commits as soon as no other session has locked a table that the transaction writes. */
   commit(tracked: TrackedTransaction): Promise<CommitOutcome> {
     const { node } = this.shared;
-    return node.commit(tracked, () => {
-      if (this.isHolding && tracked.writesTables) this.checkNotLost();
+    return this.lease.commit(tracked, () => {
       if (node.current.locks === undefined) return undefined;
       const other = [...(this.written.get(tracked) ?? [])]
         .map((table) => this.conflictOf(node.current, nameOf(table), 'write'))

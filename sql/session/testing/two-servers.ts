@@ -2,6 +2,7 @@ import { VirtualClock } from '#cluster/client/transactions/testing/virtual-clock
 import { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { transactionCalls } from '#cluster/transactions/transaction-service';
 import { Unavailable } from '#kit/unavailable';
+import type { SqlRuntime } from '#sql/catalogue/schema-node';
 import { memoryOptions } from '#sql/memory/memory-options';
 import { SqlNode } from '#sql/sql-node';
 import { TestSession } from '#sql/testing/memory-sql';
@@ -12,13 +13,50 @@ export interface Started {
   readonly outcome: string | undefined;
 }
 
+/** The runtime of one server. While it is suspended, its clock stands still, and none of its sleeps ends. */
+class Machine implements SqlRuntime {
+  private lostMs = 0;
+  private suspension: { readonly sinceMs: number; readonly sleepers: (() => void)[] } | undefined;
+
+  constructor(private readonly clock: VirtualClock) {}
+
+  readonly random: SqlRuntime['random'] = (limit) => this.clock.random(limit);
+  readonly setTimer: SqlRuntime['setTimer'] = (delayMs, callback) => this.clock.setTimer(delayMs, callback);
+
+  now(): number {
+    return (this.suspension?.sinceMs ?? this.clock.now()) - this.lostMs;
+  }
+
+  async sleep(ms: number): Promise<void> {
+    await this.clock.sleep(ms);
+    const { suspension } = this;
+    if (suspension !== undefined) await new Promise<void>((wake) => suspension.sleepers.push(wake));
+  }
+
+  suspend(): void {
+    this.suspension = { sinceMs: this.clock.now(), sleepers: [] };
+  }
+
+  /** The sleepers wake a little later, so that a statement can run before the server renews its lease. */
+  resume(): void {
+    const { sinceMs, sleepers } = this.suspension!;
+    this.lostMs += this.clock.now() - sinceMs;
+    this.suspension = undefined;
+    for (const wake of sleepers) this.clock.setTimer(100, wake);
+  }
+}
+
 /** Two SQL servers on the same data in memory, in virtual time. The tables t and u each have the row (1, 10). */
 export async function twoServers() {
   const clock = new VirtualClock();
   const now = (): number => clock.now();
   const server = async (options: Awaited<ReturnType<typeof memoryOptions>>) => {
-    /** `commitDelayMs` delays the next commit on its way to the store. `distanceMs` delays every message. */
-    const link = { isCut: false, commitDelayMs: 0, distanceMs: 0 };
+    /**
+     * `commitDelayMs` delays the next commit on its way to the store. `distanceMs` delays every message.
+     * `losesRequests` leaves each request without an answer.
+     */
+    const link = { isCut: false, commitDelayMs: 0, distanceMs: 0, losesRequests: false };
+    const machine = new Machine(clock);
     const overLink = async <Result>(call: () => Promise<Result>): Promise<Result> => {
       await clock.sleep(link.distanceMs);
       return call().finally(() => clock.sleep(link.distanceMs));
@@ -27,17 +65,19 @@ export async function twoServers() {
     const requests = Object.create(options.requests) as typeof options.requests;
     requests.send = async (method, ...others) => {
       if (link.isCut) throw new Unavailable('the store does not answer');
+      if (link.losesRequests) return { kind: 'unknown', problems: [] };
       const delayMs = /prewrite|commit/i.test(method) ? link.commitDelayMs : 0;
       if (delayMs > 0) {
         link.commitDelayMs = 0;
-        await clock.sleep(delayMs);
+        await machine.sleep(delayMs);
       }
       return remotely(() => options.requests.send(method, ...others));
     };
     const client = new TransactionClient({ ...options, requests, timestamp: () => remotely(options.timestamp) });
-    const node = new SqlNode({ client, runtime: clock, now, log: () => undefined });
+    const node = new SqlNode({ client, runtime: machine, now, log: () => undefined });
     await clock.run(node.start());
-    return { link, node, connect: () => connect(clock, new TestSession(node)) };
+    const [suspend, resume] = [() => machine.suspend(), () => machine.resume()];
+    return { link, node, suspend, resume, connect: () => connect(clock, new TestSession(node)) };
   };
   const options = await memoryOptions(transactionCalls, clock, now);
   const [first, second] = [await server(options), await server(options)];
