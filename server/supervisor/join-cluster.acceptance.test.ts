@@ -17,7 +17,7 @@ test('a join waits until the first store has registered with the scheduler', asy
   const port = await freePorts(2);
   const stores = [{ id: 1, address: `127.0.0.1:${port}` }];
   let lists = 0;
-  const scheduler: Partial<SchedulerCalls> = {
+  const scheduler = {
     getMembers: async () => wire.GetMembersResponse.create({ knownStores: { stores } }),
     getAllStores: async () => wire.GetAllStoresResponse.create({ stores: ++lists < 3 ? [] : stores }),
     getClusterConfig: async () => wire.GetClusterConfigResponse.create({ cluster: { maxPeerCount: 3 } }),
@@ -29,7 +29,7 @@ test('a join waits until the first store has registered with the scheduler', asy
     handlers: {
       calls: { rawPut: () => Promise.reject(new Error('not called')) },
       receive: () => undefined,
-      scheduler: scheduler as SchedulerCalls,
+      scheduler: scheduler as Partial<SchedulerCalls> as SchedulerCalls,
     },
   });
   try {

@@ -100,7 +100,7 @@ async function register(
 
 /** A new cluster answers before its first store has registered with the scheduler. */
 function registeredStores({ client }: SchedulerAccess): Promise<Store[]> {
-  return waitUntil(async () => {
+  return waitUntil<Store[]>(async () => {
     const stores = await client.allStores();
     return stores.length > 0 ? { result: stores } : { what: 'the first store to register with the scheduler' };
   }, {});
