@@ -45,8 +45,8 @@ export class TrackedTransaction {
   }
 
   /**
-   * Must be called before a write reads a table to enforce a foreign key. Schema changes of the table then wait for
-   * this transaction, as for one that writes it.
+   * Must be called before a table is read with `FOR UPDATE`, or to enforce a foreign key. Schema changes of the table
+   * then wait for this transaction, as for one that writes it.
    * @throws SqlError ER_TABLE_DEF_CHANGED if the table has changed since the transaction began
    */
   willDependOn(table: Table, current: Schema): void {

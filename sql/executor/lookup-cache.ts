@@ -24,6 +24,7 @@ export class LookupCache {
       scanPage: (range) => reader.scanPage(range),
       scanPageBack: (range) => reader.scanPageBack(range),
       lock: (...words) => reader.lock(...words),
+      protect: (range) => reader.protect(range),
       compute: (computation) => reader.compute(computation),
       byRegion: (ranges) => reader.byRegion(ranges),
       hasWritten: (ranges) => reader.hasWritten(ranges),

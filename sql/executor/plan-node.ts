@@ -1,20 +1,29 @@
-import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
+import type {
+  ClientTransaction,
+  TransactionPage,
+  TransactionScan,
+} from '#cluster/client/transactions/client-transaction';
+import type { Table } from '#kit/sql/table';
 import type { Row } from '#kit/sql/value';
 
 import type { Interruption } from './interruption';
 import type { MemoryBudget } from './memory-budget';
 
 /** The methods of a transaction with which a query reads and locks rows. */
-export type RowReader = Pick<
+export interface RowReader extends Pick<
   ClientTransaction,
-  'batchGet' | 'scanPage' | 'scanPageBack' | 'lock' | 'compute' | 'byRegion' | 'hasWritten'
->;
+  'batchGet' | 'scanPageBack' | 'lock' | 'protect' | 'compute' | 'byRegion' | 'hasWritten'
+> {
+  scanPage(range: Required<TransactionScan>): Promise<TransactionPage>;
+}
 
 /** The context in which the steps of a plan run. */
 export interface Execution {
   readonly transaction: RowReader;
   readonly memory: MemoryBudget;
   readonly interruption: Interruption;
+  /** See `TrackedTransaction`. Missing if the statement has no transaction that commits. */
+  readonly willDependOn?: (table: Table) => void;
   /** The statement's cache of single keys. Missing if `transaction` already reads through it. */
   readonly lookups?: { inFrontOf(reader: RowReader): RowReader };
 }

@@ -122,6 +122,7 @@ export const NO_READS: RowReader = {
   scanPage: refuseRead,
   scanPageBack: refuseRead,
   lock: refuseRead,
+  protect: refuseRead,
   compute: refuseRead,
   byRegion: refuseRead,
   hasWritten: refuseRead,

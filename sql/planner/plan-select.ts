@@ -3,6 +3,7 @@ import { planGroups } from '#sql/executor/grouped-scan';
 import { type LockedHandle, LockRows } from '#sql/executor/lock-rows';
 import type { PlanNode } from '#sql/executor/plan-node';
 import { Project } from '#sql/executor/project';
+import { ProtectReads } from '#sql/executor/protect-reads';
 import { Ranking } from '#sql/executor/ranking';
 import { RowByRow } from '#sql/executor/row-by-row';
 import { Distinct, Filter, Limit } from '#sql/executor/simple-steps';
@@ -37,7 +38,15 @@ export function planSelect(
   const select = new SelectCompiler(planner, node, built).compile();
   const { outputs, isGrouped, limit, where } = select;
   if (isGrouped && String(session.variable('sql_mode', true)).includes('ONLY_FULL_GROUP_BY')) checkFullGroupBy(select);
-  const plan = (conditions: readonly Expression[]): PlanNode => operatorsOf({ ...select, where: conditions }, session);
+  const plan = (conditions: readonly Expression[]): PlanNode => {
+    const operators = operatorsOf({ ...select, where: conditions }, session);
+    return node.locks
+      ? new ProtectReads(
+          operators,
+          built.sources.flatMap(({ table }) => table ?? []),
+        )
+      : operators;
+  };
   // Without groups, each row of the result is one row of the sources, so a condition can be tested on either.
   const isOneToOne = !isGrouped && !node.isDistinct && limit === undefined && select.windows.length === 0;
   const canFilter = isOneToOne && !built.scope.usesAssignedVariables;

@@ -79,7 +79,7 @@ export class SessionTransaction {
     open.tracked.checkValid();
     if (!open.characteristics.renewsSnapshot) return open.tracked;
     const { transaction } = open.tracked;
-    if (!transaction.hasMutations) return this.restart();
+    if (!transaction.hasMutations && !transaction.hasProtectedReads) return this.restart();
     await this.node.withSchema(async () => this.node.readsAt(await transaction.renewSnapshot()));
     return open.tracked;
   }

@@ -1,5 +1,7 @@
 import { QueueTimeout } from '#cluster/client/store-connection';
+import { printTimestamp } from '#kit/timestamp';
 import { Unavailable } from '#kit/unavailable';
+import type { KeyError } from '#kit/wire/kvrpc';
 
 /** How a transaction ended, as far as its client knows. */
 export type CommitOutcome =
@@ -32,4 +34,13 @@ export function abortedBy(error: Error): CommitOutcome {
     ...(isUnanswered && { isUnanswered }),
     ...(isQueued && { isQueued }),
   };
+}
+
+/** @param startVersion that of the refused transaction. lab4b need not put it into a conflict */
+export function describeError({ conflict, abort, retryable }: KeyError, startVersion?: bigint): string {
+  if (conflict === undefined) return abort || retryable;
+  return (
+    `another transaction wrote a key at ${printTimestamp(conflict.conflictTs)}, after this one had started at ` +
+    `${printTimestamp(startVersion ?? conflict.startTs)}`
+  );
 }

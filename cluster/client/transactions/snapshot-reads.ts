@@ -7,7 +7,7 @@ import { Unavailable } from '#kit/unavailable';
 import type { Region } from '#kit/wire/meta';
 import type { GetResponse, KeyError, LockInfo, ScanResponse } from '#kit/wire/kvrpc';
 
-import { describeError } from './commit-requests';
+import { describeError } from './commit-outcome';
 import { EntryLimit } from './entry-limit';
 import type { LockResolver } from './lock-resolver';
 import { KEYS_PER_REQUEST_MAX } from './requests-by-region';
@@ -46,8 +46,8 @@ export class SnapshotReads {
   /** @param beganAt when the start timestamp was requested, in milliseconds of the runtime's clock */
   constructor(
     private readonly options: Required<TransactionOptions>,
-    private readonly resolver: LockResolver,
-    private readonly version: bigint,
+    private readonly resolver: Pick<LockResolver, 'untilUnlocked'>,
+    readonly version: bigint,
     private readonly beganAt: number,
   ) {}
 

@@ -2,16 +2,14 @@
  * Clients delete parents while others insert children, on two SQL servers and under faults. No snapshot may have an
  * orphan. There are few ids, so the transactions often meet.
  */
-import { Draws } from '#grader/scenarios/draws';
+import type { Draws } from '#grader/scenarios/draws';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { TextRows } from '#harness/scenario/sql/sql-server';
 import { purpose } from '#harness/simulation/choices/choices';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 
-import { hasSql, startProduction } from './production-cluster';
-import { SETTLED_WITHIN_MS, nowMs } from './production-run';
-import { SimulatedSqlClient, type SqlServerNode, addSqlServer } from './sql-client';
+import { type SqlInvariantRun, runSqlInvariant } from './sql-invariant-run';
 
 const STATEMENTS = purpose('production: foreign keys');
 
@@ -20,11 +18,7 @@ const CASCADE = 'a delete cascaded to grandchildren';
 const REFUSAL = 'a foreign key refused a statement under faults';
 export const FOREIGN_KEY_COVERAGE = [CONFLICT, CASCADE, REFUSAL];
 
-const CLIENTS = 3;
-const BUSY_MS = 2_000;
 const IDS = [1, 2, 3];
-/** Each operation has its own stream of random numbers, so it stays the same when shrinking removes others. */
-const OPERATIONS_MAX = 100_000;
 
 /** MySQL's codes for a duplicate key, a parent that has children, and a child without a parent. */
 const REFUSALS = [1062, 1451, 1452];
@@ -55,106 +49,49 @@ const RACES = [
   ['REPLACE INTO authors VALUES (1, 2)', 'INSERT INTO prizes VALUES (1)'],
 ] as const;
 
-export async function runForeignKeys(context: ScenarioContext): Promise<void> {
-  if (!hasSql(context)) return;
-  const cluster = await startProduction(context, { stores: 3 });
-  context.describe = () => cluster.group.describe();
-  const servers = [addSqlServer(context, cluster), addSqlServer(context, cluster)] as const;
-  const run = new ForeignKeyRun(context, servers);
-  await context.within(SETTLED_WITHIN_MS, 'Transactions on parents and children end', run.race());
-  const untilMs = nowMs(context) + BUSY_MS;
-  context.injectFaults([...cluster.group.nodes, ...servers], { untilMs, longestMs: 700 });
-  const clients = Array.from({ length: CLIENTS }, () => new SimulatedSqlClient(context.client(), servers));
-  const healed = context.simulation.sleep(BUSY_MS).then(() => context.heal());
-  await Promise.all([healed, ...clients.map((client) => run.work(client, untilMs))]);
-  await context.within(SETTLED_WITHIN_MS, 'A query is answered after all faults have ended', run.finish(clients[0]!));
+export function runForeignKeys(context: ScenarioContext): Promise<void> {
+  const onRefusal = (code: number): void => {
+    if (code === 1451 || code === 1452) context.cover(REFUSAL);
+  };
+  return runSqlInvariant(context, {
+    purpose: STATEMENTS,
+    setup: SETUP,
+    races: (run) => runRaces(context, run),
+    write: drawWrite,
+    writeOptions: { refusals: REFUSALS, onRefusal },
+    audit: AUDIT,
+    check: checkSnapshot,
+  });
 }
 
-class ForeignKeyRun {
-  constructor(
-    private readonly context: ScenarioContext,
-    private readonly servers: readonly [SqlServerNode, SqlServerNode],
-  ) {}
-
-  /** Creates the tables. Then runs each race without faults, so that no seed misses it. */
-  async race(): Promise<void> {
-    const { context, servers } = this;
-    await servers[0].start();
-    await this.run(SETUP);
-    await servers[1].start();
-    for (const [i, statements] of RACES.entries()) {
-      await this.run(FAMILY);
-      // Both transactions read their snapshots before either commits. They take turns to commit first.
-      const scripts = statements.map((statement, side) =>
-        servers[side]!.service!.runScript({
-          statements: ['BEGIN', statement, 'COMMIT'],
-          pauseMs: side === i % 2 ? 150 : 250,
-        }),
-      );
-      if ((await Promise.all(scripts)).some(({ error }) => error?.code === 1213)) context.cover(CONFLICT);
-      checkSnapshot(await this.run(AUDIT));
-      await this.run(['DELETE FROM prizes', 'DELETE FROM authors']);
-    }
-    await this.run([...FAMILY, 'INSERT INTO pages VALUES (1)', 'DELETE FROM authors']);
-    checkSnapshot(await this.run(AUDIT));
-    context.cover(CASCADE);
-    await this.run(IDS.map((id) => `INSERT INTO authors VALUES (${id}, ${id})`));
+async function runRaces(context: ScenarioContext, run: SqlInvariantRun): Promise<void> {
+  for (const [i, [first, second]] of RACES.entries()) {
+    await run.run(FAMILY);
+    // The two transactions take turns to commit first.
+    const ends = await run.race([[first], [second]], i % 2 === 0 ? [150, 250] : [250, 150]);
+    if (ends.some(({ error }) => error?.code === 1213)) context.cover(CONFLICT);
+    await run.checkInvariant();
+    await run.run(['DELETE FROM prizes', 'DELETE FROM authors']);
   }
+  await run.run([...FAMILY, 'INSERT INTO pages VALUES (1)', 'DELETE FROM authors']);
+  await run.checkInvariant();
+  context.cover(CASCADE);
+  await run.run(IDS.map((id) => `INSERT INTO authors VALUES (${id}, ${id})`));
+}
 
-  private async run(statements: readonly string[]): Promise<readonly TextRows[]> {
-    const { results, error } = await this.servers[0].service!.runScript({ statements, pauseMs: 0 });
-    check(
-      error === undefined,
-      'answers',
-      () => `${statements[results.length]}: expected a result, found: ${error!.message}`,
-    );
-    return results;
-  }
-
-  async work(client: SimulatedSqlClient, untilMs: number): Promise<void> {
-    const { context } = this;
-    for (let number = 1; nowMs(context) < untilMs; number++) {
-      const draws = new Draws(context, STATEMENTS, client.id * OPERATIONS_MAX + number);
-      const pauseMs = draws.between(1, 60);
-      if (context.shouldRun(client.id, number)) {
-        await context.untilDue(client.id, number);
-        await (draws.oneIn(5) ? this.audit(client, draws) : this.write(client, draws));
-      }
-      await context.simulation.sleep(pauseMs);
-    }
-  }
-
-  private async write(client: SimulatedSqlClient, draws: Draws): Promise<void> {
-    const [id, other] = [draws.oneOf(IDS), draws.oneOf(IDS)];
-    const statement = draws.oneOf([
-      `INSERT INTO authors VALUES (${id}, ${other}) ON DUPLICATE KEY UPDATE code = ${other}`,
-      `REPLACE INTO authors VALUES (${id}, ${id})`,
-      `DELETE FROM authors WHERE id = ${id}`,
-      `INSERT INTO books VALUES (${id}, ${other}) ON DUPLICATE KEY UPDATE author = ${other}`,
-      `REPLACE INTO books VALUES (${id}, ${other})`,
-      `INSERT INTO pages VALUES (${id})`,
-      `INSERT INTO prizes VALUES (${id})`,
-      'DELETE FROM prizes',
-    ]);
-    const isAlone = draws.oneIn(2);
-    const statements = isAlone ? [statement] : ['BEGIN', statement, 'COMMIT'];
-    await client.run(draws, statements, { refusals: REFUSALS, onRefusal: (code) => this.refused(code) });
-  }
-
-  private refused(code: number): void {
-    if (code === 1451 || code === 1452) this.context.cover(REFUSAL);
-  }
-
-  private async audit(client: SimulatedSqlClient, draws: Draws): Promise<boolean> {
-    const result = await client.run(draws, AUDIT);
-    if (result.kind === 'answered') checkSnapshot(result.response);
-    return result.kind === 'answered';
-  }
-
-  async finish(client: SimulatedSqlClient): Promise<void> {
-    const draws = new Draws(this.context, STATEMENTS);
-    while (!(await this.audit(client, draws))) await this.context.simulation.sleep(100);
-  }
+function drawWrite(draws: Draws): readonly string[] {
+  const [id, other] = [draws.oneOf(IDS), draws.oneOf(IDS)];
+  const statement = draws.oneOf([
+    `INSERT INTO authors VALUES (${id}, ${other}) ON DUPLICATE KEY UPDATE code = ${other}`,
+    `REPLACE INTO authors VALUES (${id}, ${id})`,
+    `DELETE FROM authors WHERE id = ${id}`,
+    `INSERT INTO books VALUES (${id}, ${other}) ON DUPLICATE KEY UPDATE author = ${other}`,
+    `REPLACE INTO books VALUES (${id}, ${other})`,
+    `INSERT INTO pages VALUES (${id})`,
+    `INSERT INTO prizes VALUES (${id})`,
+    'DELETE FROM prizes',
+  ]);
+  return draws.oneIn(2) ? [statement] : ['BEGIN', statement, 'COMMIT'];
 }
 
 /** @param results those of `AUDIT` */

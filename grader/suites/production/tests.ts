@@ -5,6 +5,7 @@ import type { GradedTest } from '#grader/catalogue/graded-test';
 import { ALL_FAULTS, withFurtherFaults } from '#grader/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
 
+import { BOOKING_COVERAGE, runBookings } from './booking-run';
 import { runExchange } from './exchange-run';
 import { FAILOVER_COVERAGE, runFailover } from './failover-run';
 import { FEED_COVERAGE } from './feed-workload';
@@ -158,6 +159,18 @@ export const tests: readonly GradedTest[] = [
     coveragePoints: FOREIGN_KEY_COVERAGE,
     coverageOfParts: { lab6a: FOREIGN_KEY_COVERAGE, lab6b: FOREIGN_KEY_COVERAGE },
     run: runForeignKeys,
+  }),
+  gradedTest('production', 'bookings', {
+    ...STORE_DEFAULTS,
+    title: 'No slot is booked twice by clients that find it free with FOR UPDATE, under faults',
+    points: 0,
+    ...withFurtherFaults(2, 2),
+    references: 'Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2',
+    docsAnchor: 'the-production-suite',
+    faults: ALL_FAULTS,
+    coveragePoints: BOOKING_COVERAGE,
+    coverageOfParts: { lab6a: BOOKING_COVERAGE, lab6b: BOOKING_COVERAGE },
+    run: runBookings,
   }),
   gradedTest('production', 'leases', {
     ...STORE_DEFAULTS,

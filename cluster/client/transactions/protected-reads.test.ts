@@ -1,0 +1,41 @@
+/** Goal: any number of ranges stays protected, with bounded work. Method: record what the validation reads. */
+import { bytesOf, textOf } from '#kit/bytes';
+import { contains } from '#kit/store/key-range';
+import { nextUserKey } from '#kit/mvcc/keys';
+
+import { ProtectedReads } from './protected-reads';
+import type { BoundedRange, SnapshotReads } from './snapshot-reads';
+
+async function validatedRanges(keys: readonly string[], locked: readonly string[] = []): Promise<BoundedRange[]> {
+  const reads = new ProtectedReads((key) => locked.includes(textOf(key)));
+  for (const start of keys.map(bytesOf)) reads.add(1n, { start, end: nextUserKey(start) });
+  reads.finish();
+  const scanned: BoundedRange[] = [];
+  const snapshotAt = (version: bigint): SnapshotReads => {
+    const scan = async (range: BoundedRange): Promise<object> => {
+      if (version === 2n) scanned.push(range);
+      return { entries: [], after: undefined };
+    };
+    return { scan } as unknown as SnapshotReads;
+  };
+  await reads.validate(2n, snapshotAt);
+  return scanned;
+}
+
+test('a key is read again only once, and not at all if the commit locks it', async () => {
+  const ranges = await validatedRanges(['c', 'a', 'b', 'a'], ['b']);
+  expect(ranges.map(({ start }) => textOf(start))).toEqual(['a', 'c']);
+});
+
+test('30,000 keys of two tables become fewer ranges, which have all of them and no key of a third table', async () => {
+  const keys = Array.from({ length: 30_000 }, (_, i) => `${i % 2 === 0 ? 'a' : 'c'}/${(i * 7_919) % 1_000_003}`);
+  const ranges = await validatedRanges(keys);
+  expect(ranges.length).toBeLessThanOrEqual(8_192);
+  let next = 0;
+  const isCovered = (key: Uint8Array): boolean => {
+    while (next < ranges.length && !contains(ranges[next]!, key)) next++;
+    return next < ranges.length;
+  };
+  expect(keys.toSorted().filter((key) => !isCovered(bytesOf(key)))).toEqual([]);
+  expect(ranges.filter((range) => contains(range, bytesOf('b/1')))).toEqual([]);
+});
