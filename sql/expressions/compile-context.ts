@@ -5,7 +5,7 @@ import type { SqlError } from '#kit/sql/errors';
 import type { Row, Value } from '#kit/sql/value';
 
 import type { Expression } from './expression';
-import type { Scope, ScopeColumn } from './scope';
+import type { ColumnReference, Scope, ScopeColumn } from './scope';
 
 /** The state of the session that expressions can read. */
 export interface SessionContext {
@@ -87,10 +87,8 @@ export interface CompileContext {
   readonly aggregate?: (node: AggregateNode) => Expression;
   /** Compiles a call of a window function. Missing if the clause does not allow them. */
   readonly window?: (node: WindowNode) => Expression;
-  /**
-   * Resolves an alias of the select list, as in `ORDER BY`. An alias takes precedence over a column with the same name.
-   */
-  readonly alias?: (name: string) => Expression | undefined;
+  /** Resolves a name by the select list, as in `ORDER BY`. If it returns nothing, the name is looked up in `scope`. */
+  readonly alias?: (reference: ColumnReference) => Expression | undefined;
   /** Resolves `VALUES(column)` in `ON DUPLICATE KEY UPDATE` to the value that the statement tried to insert. */
   readonly newValue?: (column: string, table?: string) => Expression;
   /** Resolves `DEFAULT(column)`. */

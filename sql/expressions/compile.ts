@@ -39,10 +39,8 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
       return constant(node.value, typeOfLiteral(node.type));
     case 'parameter':
       return context.parameters[node.index] ?? constant(null, NULL_TYPE);
-    case 'column': {
-      const aliased = node.table === undefined ? context.alias?.(node.name) : undefined;
-      return counted(aliased ?? scope.column(node, context.place), heldValues);
-    }
+    case 'column':
+      return counted(context.alias?.(node) ?? scope.column(node, context.place), heldValues);
     case 'variable':
       context.noteVolatile?.();
       if (node.assigned !== undefined) return assignment(node.name, of(node.assigned), context);

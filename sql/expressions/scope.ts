@@ -1,4 +1,4 @@
-import { sqlError, unknownColumn } from '#kit/sql/errors';
+import { type SqlError, sqlError, unknownColumn } from '#kit/sql/errors';
 import type { Table } from '#kit/sql/table';
 import type { AggregateNode } from '#sql/parser/ast';
 import type { SqlType } from '#sql/values/sql-type';
@@ -49,6 +49,13 @@ export interface ColumnReference {
   readonly database?: string;
 }
 
+export interface JoinOperands {
+  /** Their tables, as a bit mask. */
+  readonly mask: number;
+  /** The positions of the columns that a name without a table can mean. A later `USING` does not change them. */
+  readonly slots: ReadonlySet<number>;
+}
+
 /** The names that the expressions of a query can use. A subquery can also use those of the query around it. */
 export class Scope {
   /** The current row of this query, which its correlated subqueries read. */
@@ -61,8 +68,8 @@ export class Scope {
   outerReferences = 0;
   /** Whether this query or one of its subqueries uses a variable to which the statement assigns. */
   usesAssignedVariables = false;
-  /** The tables in which a name is looked up first, as a bit mask. For `ON`, these are the two sides of its join. */
-  preferred = -1;
+  /** While an `ON` is compiled, the operands of its join. It cannot see the other tables of this query. */
+  operands: JoinOperands | undefined;
   /** Adds an aggregate to this query. Missing while a clause is compiled that cannot have aggregates. */
   aggregate: ((node: AggregateNode) => Expression) | undefined;
   /** Resolves a name of the select list, for subqueries. Missing while a clause is compiled that cannot see them. */
@@ -83,6 +90,7 @@ export class Scope {
   forTrial(): Scope {
     const trial = new Scope(this.sources, this.parent);
     trial.byName = this.byName ??= columnsByName(this.sources);
+    trial.operands = this.operands;
     return trial;
   }
 
@@ -93,7 +101,13 @@ export class Scope {
 
   /** @throws SqlError ER_NON_UNIQ_ERROR if several tables have the column, ER_BAD_FIELD_ERROR if none has */
   column(reference: ColumnReference, place?: string): Expression {
-    const found = this.find(reference, place);
+    const own = this.findOwn(reference, place);
+    return own === undefined ? this.outerColumn(reference, place) : this.read(own);
+  }
+
+  /** Like `column`, but looks only in the enclosing queries. */
+  outerColumn(reference: ColumnReference, place?: string): Expression {
+    const found = this.findOuter(reference, place);
     if (found === undefined)
       throw unknownColumn(
         [reference.database, reference.table, reference.name].filter((name) => name !== undefined).join('.'),
@@ -102,14 +116,14 @@ export class Scope {
     return found;
   }
 
-  find(reference: ColumnReference, place?: string): Expression | undefined {
-    const own = this.findOwn(reference, place);
-    if (own !== undefined) return this.read(own);
-    const outer = this.parent?.find(reference, place) ?? this.parent?.findAlias(reference);
+  private findOuter(reference: ColumnReference, place?: string): Expression | undefined {
+    const { parent } = this;
+    if (parent === undefined) return undefined;
+    const own = parent.findOwn(reference, place);
+    const outer = own ? parent.read(own) : (parent.findOuter(reference, place) ?? parent.findAlias(reference));
     return outer && this.fromParent(outer);
   }
 
-  // eslint-disable-next-line no-unused-private-class-members -- it is called on the parent
   private findAlias({ name, table }: ColumnReference): Expression | undefined {
     const found = table === undefined ? this.alias?.(name) : undefined;
     return found?.subqueries.length === 0 ? found : undefined;
@@ -138,21 +152,24 @@ export class Scope {
 
   /** Looks a column up in the tables of this query only. */
   findOwn(reference: ColumnReference, place = 'field list'): SourceColumn | undefined {
-    const all = this.matches(reference);
-    const near = all.length > 1 ? all.filter(({ source }) => (source.bit & this.preferred) !== 0) : all;
-    if (all.length > 1 && near.length !== 1)
-      throw sqlError('ER_NON_UNIQ_ERROR', `Column '${reference.name}' in ${place} is ambiguous`);
-    return near[0];
+    const found = this.matches(reference);
+    if (found.length > 1) throw ambiguousColumn(reference.name, place);
+    return found[0];
   }
 
-  /** How many tables of this query have a column with this name. */
-  countOf(name: string): number {
-    return this.matches({ name }).length;
+  /** The columns of this query's tables that a reference can mean. */
+  matches(reference: ColumnReference): readonly SourceColumn[] {
+    const { operands } = this;
+    const named = this.allMatches(reference);
+    if (reference.table !== undefined)
+      return operands ? named.filter(({ source }) => (source.bit & operands.mask) !== 0) : named;
+    return named.filter(({ column }) => (operands ? operands.slots.has(column.slot) : column.isMerged !== true));
   }
 
-  private matches({ name, table, database }: ColumnReference): readonly SourceColumn[] {
+  /** Like `matches`, but also with the columns that `USING` has merged, or that an `ON` cannot see. */
+  allMatches({ name, table, database }: ColumnReference): readonly SourceColumn[] {
     const named = (this.byName ??= columnsByName(this.sources)).get(name.toLowerCase()) ?? [];
-    if (table === undefined) return named.filter(({ column }) => column.isMerged !== true);
+    if (table === undefined) return named;
     return named.filter(({ source }) => source.alias.toLowerCase() === table.toLowerCase() && isIn(source, database));
   }
 
@@ -168,10 +185,14 @@ export class Scope {
   }
 }
 
-/** The keys are in lower case. */
-export type ColumnsByName = ReadonlyMap<string, readonly SourceColumn[]>;
+export function ambiguousColumn(name: string, place: string): SqlError {
+  return sqlError('ER_NON_UNIQ_ERROR', `Column '${name}' in ${place} is ambiguous`);
+}
 
-export function columnsByName(sources: readonly ScopeSource[]): ColumnsByName {
+/** The keys are in lower case. */
+type ColumnsByName = ReadonlyMap<string, readonly SourceColumn[]>;
+
+function columnsByName(sources: readonly ScopeSource[]): ColumnsByName {
   const found = new Map<string, SourceColumn[]>();
   for (const source of sources)
     for (const column of source.columns) {

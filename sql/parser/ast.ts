@@ -164,10 +164,7 @@ export type SourceNode =
       readonly right: SourceNode;
       readonly on?: ExpressionNode;
       readonly using?: readonly string[];
-      /**
-       * Whether a `RIGHT JOIN` was rewritten as a `LEFT JOIN` by swapping its sides. The columns keep their written
-       * order.
-       */
+      /** Whether a `RIGHT JOIN` was rewritten as a `LEFT JOIN` by swapping its sides. */
       readonly isSwapped?: boolean;
     };
 

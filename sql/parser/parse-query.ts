@@ -173,9 +173,13 @@ function parseJoins(parser: ExpressionParser): SourceNode {
     if (side === undefined) return left;
     const right = parseSource(parser);
     const on = parseClause(parser, 'ON');
-    const using = tokens.accept('USING') ? tokens.inParentheses(() => tokens.list(() => tokens.name())) : undefined;
+    const hasUsing = on === undefined && tokens.accept('USING');
+    const using = hasUsing ? tokens.inParentheses(() => tokens.list(() => tokens.name())) : undefined;
+    if (tokens.isNext('USING') || (tokens.isNext('ON') && !tokens.isNext('ON', 'DUPLICATE')))
+      throw tokens.error('a join can have only one ON or USING, and a nested join needs parentheses');
     const isOuter = side !== 'INNER';
-    if (isOuter && on === undefined && using === undefined) throw tokens.error(`${side} JOIN needs ON or USING`);
+    if (isOuter && on === undefined && using === undefined)
+      throw tokens.error(`${side} JOIN needs ON or USING, and a nested join needs parentheses`);
     const sides = side === 'RIGHT' ? { left: right, right: left, isSwapped: true } : { left, right };
     left = { kind: 'join', isOuter, ...sides, ...(on && { on }), ...(using && { using }) };
   }

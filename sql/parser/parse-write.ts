@@ -109,6 +109,8 @@ export function parseDelete(parser: ExpressionParser): DeleteNode {
   if (before === undefined && !hasUsing && start.kind === 'join')
     throw tokens.error('a DELETE with several tables must name those to delete from, as in DELETE a FROM a JOIN b,');
   const source = hasUsing ? parseSources(parser) : start;
+  if ((before !== undefined || hasUsing) && (tokens.isNext('ORDER') || tokens.isNext('LIMIT')))
+    throw tokens.error('a DELETE that lists the tables to delete from cannot have ORDER BY or LIMIT');
   return { kind: 'delete', targets: before ?? targetsOf(start), source, ...parseRest(parser) };
 }
 

@@ -2,14 +2,14 @@ import { type SqlError, sqlError, unsupported } from '#kit/sql/errors';
 import type { Schema } from '#kit/sql/schema';
 import { tableNamed } from '#sql/catalogue/schema';
 import { buildComparison } from '#sql/expressions/comparisons';
-import type { Expression } from '#sql/expressions/expression';
-import { type ColumnsByName, Scope, type ScopeColumn, type SourceColumn, columnsByName } from '#sql/expressions/scope';
+import { Scope, type ScopeColumn, type SourceColumn } from '#sql/expressions/scope';
 import type { ExpressionNode, SourceNode } from '#sql/parser/ast';
 import { BINARY } from '#sql/values/sql-type';
 
 import { withConditions } from './derived-table';
+import { type ColumnPair, checkColumnNames, joinUsing } from './joined-columns';
 import type { PlannedQuery, Planner } from './planner';
-import { type JoinTree, type QuerySource, columnsOfTable, sourceMask } from './query-source';
+import { type JoinTree, type QuerySource, columnsOfTable, sourceColumns, sourceMask } from './query-source';
 
 /** The maximum number of tables in a join. Each table needs a bit in `Expression.uses`. */
 const SOURCES_MAX = 30;
@@ -62,27 +62,32 @@ export class SourceBuilder {
       for (const slot of usedSlots) scope.usedSlots.add(slot);
     }
     const tree = this.finish(draft, sources, scope);
-    scope.preferred = -1;
-    return { tree, sources, scope, width: this.width, shown: shownColumns(draft, sources) };
+    scope.operands = undefined;
+    const bySlot = new Map(sources.flatMap(sourceColumns).map((found) => [found.column.slot, found]));
+    return {
+      tree,
+      sources,
+      scope,
+      width: this.width,
+      shown: draft.shown.map(({ column }) => bySlot.get(column.slot)!),
+    };
   }
 
   private add(node: SourceNode, depth = 0): Draft {
     if (depth === SOURCES_MAX) throw tooManySources();
-    if (node.kind === 'table') return { kind: 'source', position: this.addTable(node) };
-    if (node.kind === 'derived') return { kind: 'source', position: this.addDerived(node) };
-    const [first, second] = node.isSwapped ? [node.right, node.left] : [node.left, node.right];
-    const added = [this.add(first, depth + 1), this.add(second, depth + 1)] as const;
-    const [left, right] = node.isSwapped ? [added[1], added[0]] : added;
-    const pairs = node.using === undefined ? [] : this.merge(node.using, added, node.isSwapped === true);
-    return {
-      kind: 'join',
-      isOuter: node.isOuter,
-      isSwapped: node.isSwapped === true,
-      left,
-      right,
-      pairs,
-      ...(node.on && { on: node.on }),
-    };
+    if (node.kind !== 'join') {
+      const position = node.kind === 'table' ? this.addTable(node) : this.addDerived(node);
+      return { kind: 'source', position, shown: sourceColumns(this.sources[position]!) };
+    }
+    const written = node.isSwapped ? [node.right, node.left] : [node.left, node.right];
+    const [first, second] = written.map((side) => this.add(side, depth + 1)) as [Draft, Draft];
+    const [left, right] = node.isSwapped ? [second, first] : [first, second];
+    const join = { kind: 'join', isOuter: node.isOuter, left, right } as const;
+    if (node.using === undefined)
+      return { ...join, pairs: [], shown: [...first.shown, ...second.shown], ...(node.on && { on: node.on }) };
+    const { pairs, shown } = joinUsing(node.using, left.shown, right.shown);
+    for (const [, { column }] of pairs) this.merged.add(column);
+    return { ...join, pairs, shown };
   }
 
   private addTable(node: SourceNode & { readonly kind: 'table' }): number {
@@ -111,6 +116,7 @@ export class SourceBuilder {
     const scope = new Scope(before, sees === 'nothing' ? undefined : this.parent);
     this.outerScopes.push(scope);
     const planned = this.planner.plan(query, scope);
+    checkColumnNames(names ?? planned.columns.map(({ name }) => name));
     const used = before.filter(({ columns }) => columns.some(({ slot }) => scope.usedSlots.has(slot)));
     const uses = used.reduce((mask, { bit }) => mask | bit, 0);
     return this.addQuery(planned, alias, { names, ...(uses !== 0 && { lateral: { scope, uses } }) });
@@ -154,65 +160,32 @@ export class SourceBuilder {
     return this.sources.length - 1;
   }
 
-  /**
-   * Resolves each name of `USING` to the two columns that must be equal. `SELECT *` shows only one of them: that of the
-   * preserved side of the join.
-   */
-  private merge(
-    names: readonly string[],
-    sides: readonly [Draft, Draft],
-    isSwapped: boolean,
-  ): readonly (readonly [ScopeColumn, ScopeColumn])[] {
-    const [first, second] = sides.map((side) => columnsByName(positionsOf(side).map((at) => this.sources[at]!)));
-    return names.map((name) => {
-      const [left, right] = [this.columnIn(first!, name), this.columnIn(second!, name)];
-      this.merged.add(isSwapped ? left : right);
-      return [left, right];
-    });
-  }
-
-  private columnIn(columns: ColumnsByName, name: string): ScopeColumn {
-    const found = columns.get(name.toLowerCase())?.find(({ column }) => !this.merged.has(column))?.column;
-    if (found === undefined) throw sqlError('ER_BAD_FIELD_ERROR', `Unknown column '${name}' in 'from clause'`);
-    return found;
-  }
-
   private finish(draft: Draft, sources: readonly QuerySource[], scope: Scope): JoinTree {
     if (draft.kind === 'source') return { kind: 'source', source: sources[draft.position]! };
+    const { session } = this.planner.environment;
     const equal = draft.pairs.map(([left, right]) =>
-      buildComparison(
-        '=',
-        this.columnAt(left, sources, scope),
-        this.columnAt(right, sources, scope),
-        this.planner.environment.session,
-      ),
+      buildComparison('=', scope.read(left), scope.read(right), session),
     );
     const [left, right] = [this.finish(draft.left, sources, scope), this.finish(draft.right, sources, scope)];
-    scope.preferred = sourceMask(left) | sourceMask(right);
+    const slots = new Set(draft.shown.map(({ column }) => column.slot));
+    scope.operands = { mask: sourceMask(left) | sourceMask(right), slots };
     const conditions = [...equal, ...this.planner.conditions(draft.on, scope, 'on clause')];
-    if (draft.isOuter && conditions.some(({ uses }) => (uses & ~scope.preferred) !== 0))
-      throw sqlError('ER_BAD_FIELD_ERROR', "Unknown column in 'on clause': its table is on neither side of the join");
     return { kind: 'join', isOuter: draft.isOuter, left, right, conditions };
-  }
-
-  private columnAt({ slot, name }: ScopeColumn, sources: readonly QuerySource[], scope: Scope): Expression {
-    const source = sources.find(({ offset, width }) => slot >= offset && slot < offset + width)!;
-    return scope.column({ name, table: source.alias });
   }
 }
 
-/** The tree of joins before its conditions are compiled. */
-type Draft =
+/** The tree of joins before its conditions are compiled. `shown` has the columns of `*` for this part of the tree. */
+type Draft = { readonly shown: readonly SourceColumn[] } & (
   | { readonly kind: 'source'; readonly position: number }
   | {
       readonly kind: 'join';
       readonly isOuter: boolean;
-      readonly isSwapped: boolean;
       readonly left: Draft;
       readonly right: Draft;
       readonly on?: ExpressionNode;
-      readonly pairs: readonly (readonly [ScopeColumn, ScopeColumn])[];
-    };
+      readonly pairs: readonly ColumnPair[];
+    }
+);
 
 function tooManySources(): SqlError {
   return unsupported(`more than ${SOURCES_MAX} tables in a join`);
@@ -226,26 +199,4 @@ function nullableIn(draft: Draft): readonly number[] {
 
 function positionsOf(draft: Draft): readonly number[] {
   return draft.kind === 'source' ? [draft.position] : [...positionsOf(draft.left), ...positionsOf(draft.right)];
-}
-
-/**
- * Lists the columns of `SELECT *`. The columns named in `USING` come first. The others follow in the order in which
- * their tables appear in the query.
- */
-function shownColumns(draft: Draft, sources: readonly QuerySource[]): readonly SourceColumn[] {
-  const all = sources.flatMap((source) =>
-    source.columns.filter(({ isMerged }) => isMerged !== true).map((column) => ({ source, column })),
-  );
-  const names = new Set(usingNames(draft));
-  const isFirst = ({ column }: SourceColumn): boolean => names.has(column.name.toLowerCase());
-  return [...all.filter(isFirst), ...all.filter((shown) => !isFirst(shown))];
-}
-
-function usingNames(draft: Draft): readonly string[] {
-  if (draft.kind === 'source') return [];
-  return [
-    ...usingNames(draft.left),
-    ...usingNames(draft.right),
-    ...draft.pairs.map(([{ name }]) => name.toLowerCase()),
-  ];
 }

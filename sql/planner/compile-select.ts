@@ -5,7 +5,7 @@ import { splitConjuncts } from '#sql/expressions/apply';
 import type { CompileContext } from '#sql/expressions/compile-context';
 import { compile, misplacedWindow } from '#sql/expressions/compile';
 import type { Expression } from '#sql/expressions/expression';
-import type { Scope } from '#sql/expressions/scope';
+import { type ColumnReference, type Scope, ambiguousColumn } from '#sql/expressions/scope';
 import type { AggregateNode, ExpressionNode, SelectNode, WindowNode } from '#sql/parser/ast';
 import { INTEGER } from '#sql/values/sql-type';
 
@@ -44,10 +44,13 @@ interface NamedOutput extends Output {
   readonly length: number;
 }
 
+/** The expressions of a list that are plain columns, by their positions in the rows of the query. */
+type ColumnsBySlot = ReadonlyMap<number, Expression>;
+
 /**
  * Resolves the names of a `SELECT` by the rules of MySQL. A name can mean a column of a table, or of the select list.
  * The table comes first, except for a key of `ORDER BY` that is only a name, and for a name in `HAVING` that is outside
- * of aggregates and is not grouped.
+ * of aggregates.
  */
 export class SelectCompiler {
   private readonly scope: Scope;
@@ -56,6 +59,7 @@ export class SelectCompiler {
   private readonly outputs: NamedOutput[] = [];
   private readonly names = new OutputNames(this.outputs);
   private readonly usedOutputs = new Set<NamedOutput>();
+  private selectedColumns: ColumnsBySlot = new Map();
   private repeatedCharacters = 0;
   /** False while an expression is compiled that is computed before the window functions. */
   private allowsWindows = true;
@@ -86,6 +90,7 @@ export class SelectCompiler {
           hasWindow: windows.length > windowsBefore,
         });
     }
+    this.selectedColumns = bySlot(outputs.map(({ expression }) => expression));
     const groupBy = this.withoutAggregates(() => [...new Set(node.groupBy.map((key) => this.groupKey(key)))]);
     const having = this.withoutWindows(() => (node.having ? this.having(node.having, groupBy) : []));
     const order = withoutRepeats(node.order.map((key) => ({ ...key, expression: this.orderKey(key.expression) })));
@@ -124,8 +129,7 @@ export class SelectCompiler {
     if (!this.allowsWindows) throw misplacedWindow();
     const { built, aggregates, windows } = this;
     if (windows.length === WINDOWS_MAX) throw unsupported(`more than ${WINDOWS_MAX} window functions in a SELECT`);
-    const key = (node: ExpressionNode): Expression =>
-      this.withoutWindows(() => compile(node, this.columnsFirst('order clause')));
+    const key = (node: ExpressionNode): Expression => this.withoutWindows(() => this.key(node, 'order clause'));
     const position = windows.length;
     windows.push({
       name,
@@ -160,38 +164,69 @@ export class SelectCompiler {
 
   /** A context in which a name means a column of the select list only if no table has such a column. */
   private columnsFirst(place: string): CompileContext {
-    const alias = (name: string): Expression | undefined => {
-      const found = this.scope.countOf(name) === 1 ? undefined : this.names.find(name, place);
-      if (found?.hasAggregate === true && this.scope.aggregate === undefined) throw cannotGroup(found);
-      return this.checked(found);
-    };
+    const alias = ({ name, table }: ColumnReference): Expression | undefined =>
+      table !== undefined || this.scope.matches({ name }).length > 0 ? undefined : this.selected(name, place);
     return { ...this.planner.context(this.scope, place), alias, window: (call) => this.window(call) };
   }
 
-  private groupKey(node: ExpressionNode): Expression {
-    const position = positionIn(node, this.outputs, 'group statement');
-    if (position?.hasAggregate === true) throw cannotGroup(position);
-    return this.checked(position) ?? compile(node, this.columnsFirst('group statement'));
+  private selected(name: string, place: string): Expression | undefined {
+    const found = this.names.find(name, place);
+    if (found?.hasAggregate === true && this.scope.aggregate === undefined) throw cannotGroup(found);
+    return this.checked(found);
   }
 
+  /** Compiles a key of `GROUP BY` or of a window. If it is only an ambiguous name, the select list decides. */
+  private key(node: ExpressionNode, place: string): Expression {
+    const isAmbiguous = node.kind === 'column' && this.scope.matches(node).length > 1;
+    return (isAmbiguous ? this.selected(node.name, place) : undefined) ?? compile(node, this.columnsFirst(place));
+  }
+
+  private groupKey(node: ExpressionNode): Expression {
+    // A name that is ambiguous in the select list is an error, even if only one table has it.
+    if (node.kind === 'column') this.outputNamed(node, 'group statement');
+    const position = positionIn(node, this.outputs, 'group statement');
+    if (position?.hasAggregate === true) throw cannotGroup(position);
+    return this.checked(position) ?? this.key(node, 'group statement');
+  }
+
+  /**
+   * Outside of aggregates, `HAVING` does not see the tables. A name means a grouped column, an item of the select list,
+   * a selected column that has another alias, or a column of an enclosing query, in this order.
+   */
   private having(node: ExpressionNode, groupBy: readonly Expression[]): readonly Expression[] {
-    const keys = new Map(groupBy.map((key) => [key.slot, key]));
-    const alias = (name: string): Expression | undefined => {
-      const slot = this.scope.countOf(name) === 1 ? this.scope.findOwn({ name })!.column.slot : undefined;
-      const grouped = slot === undefined ? undefined : keys.get(slot);
-      return grouped ?? this.checked(this.names.find(name, 'having clause'));
+    const place = 'having clause';
+    const grouped = bySlot(groupBy);
+    const alias = (reference: ColumnReference): Expression => {
+      const output = this.outputNamed(reference, place);
+      const found = this.columnIn(grouped, reference, place) ?? this.checked(output);
+      return found ?? this.columnIn(this.selectedColumns, reference, place) ?? this.scope.outerColumn(reference, place);
     };
-    const context = { ...this.planner.context(this.scope, 'having clause'), alias };
+    const context = { ...this.planner.context(this.scope, place), alias };
     return splitConjuncts(compile(node, context), context.session);
   }
 
   private orderKey(node: ExpressionNode): Expression {
-    const output =
-      node.kind === 'column' && node.table === undefined
-        ? this.names.find(node.name, 'order clause')
-        : positionIn(node, this.outputs, 'order clause');
-    return output?.expression ?? compile(node, this.columnsFirst('order clause'));
+    const place = 'order clause';
+    const output = node.kind === 'column' ? this.outputNamed(node, place) : positionIn(node, this.outputs, place);
+    return output?.expression ?? compile(node, this.columnsFirst(place));
   }
+
+  /** @throws SqlError ER_NON_UNIQ_ERROR if two selected columns have the name, even if both have other aliases */
+  private outputNamed(reference: ColumnReference, place: string): NamedOutput | undefined {
+    const output = reference.table === undefined ? this.names.find(reference.name, place) : undefined;
+    if (output === undefined) this.columnIn(this.selectedColumns, reference, place);
+    return output;
+  }
+
+  private columnIn(columns: ColumnsBySlot, reference: ColumnReference, place: string): Expression | undefined {
+    const found = this.scope.allMatches(reference).flatMap(({ column }) => columns.get(column.slot) ?? []);
+    if (found.length > 1) throw ambiguousColumn(reference.name, place);
+    return found[0];
+  }
+}
+
+function bySlot(expressions: readonly Expression[]): ColumnsBySlot {
+  return new Map(expressions.flatMap((column) => (column.slot === undefined ? [] : [[column.slot, column]])));
 }
 
 function cannotGroup({ column }: Output): SqlError {

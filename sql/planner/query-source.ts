@@ -1,6 +1,6 @@
 import type { Table } from '#kit/sql/table';
 import type { Expression } from '#sql/expressions/expression';
-import type { Scope, ScopeColumn, ScopeSource } from '#sql/expressions/scope';
+import type { Scope, ScopeColumn, ScopeSource, SourceColumn } from '#sql/expressions/scope';
 import type { PlanNode } from '#sql/executor/plan-node';
 import { valueTypeOf } from '#sql/catalogue/column-type';
 import { isSameName } from '#sql/catalogue/schema';
@@ -50,6 +50,10 @@ export function findSource(sources: readonly QuerySource[], { name, database }: 
 /** The bit mask of all sources in the tree: see `Expression.uses`. */
 export function sourceMask(tree: JoinTree): number {
   return sourcesOf(tree).reduce((mask, { bit }) => mask | bit, 0);
+}
+
+export function sourceColumns(source: QuerySource): readonly SourceColumn[] {
+  return source.columns.map((column) => ({ source, column }));
 }
 
 export function columnsOfTable(table: Table, offset: number): readonly ScopeColumn[] {

@@ -3,12 +3,12 @@ import type { OrderedBy } from '#sql/expressions/aggregates';
 import type { CompileContext } from '#sql/expressions/compile-context';
 import { compile } from '#sql/expressions/compile';
 import { type Expression, counted } from '#sql/expressions/expression';
-import type { SourceColumn } from '#sql/expressions/scope';
+import { type SourceColumn, ambiguousColumn } from '#sql/expressions/scope';
 import type { ExpressionNode, OutputNode } from '#sql/parser/ast';
 
 import type { BuiltSources } from './build-sources';
 import type { Planner, ResultColumn } from './planner';
-import { findSource } from './query-source';
+import { findSource, sourceColumns } from './query-source';
 
 /** As in MySQL, a column that is named after its expression has only the start of that text. */
 const NAME_LENGTH_MAX = 255;
@@ -54,7 +54,7 @@ function columnsOfStar(
   const source = findSource(sources, { name: table, ...(database !== undefined && { database }) });
   if (source === undefined)
     throw sqlError('ER_BAD_TABLE_ERROR', `Unknown table '${database === undefined ? '' : `${database}.`}${table}'`);
-  return source.columns.map((column) => ({ source, column }));
+  return sourceColumns(source);
 }
 
 function resultColumn({ source, column: { name, type, origin, isNotNull = false } }: SourceColumn): ResultColumn {
@@ -92,7 +92,7 @@ export class OutputNames<Item extends Output> {
   find(name: string, place: string): Item | undefined {
     while (this.indexed < this.outputs.length) this.add(this.outputs[this.indexed++]!);
     const found = this.byName.get(name.toLowerCase());
-    if (found?.isAmbiguous === true) throw sqlError('ER_NON_UNIQ_ERROR', `Column '${name}' in ${place} is ambiguous`);
+    if (found?.isAmbiguous === true) throw ambiguousColumn(name, place);
     return found?.output;
   }
 

@@ -4,6 +4,7 @@ import { isSameName } from '#sql/catalogue/schema';
 import type { Span } from '#sql/parser/ast';
 import { TokenStream } from '#sql/parser/token-stream';
 
+import { checkColumnNames } from './joined-columns';
 import type { NameObserver, Planner, ResultColumn } from './planner';
 import { QueryPlanner, parseView } from './query-planner';
 
@@ -29,9 +30,7 @@ export function resolveView({ environment }: Planner, definition: ViewDefinition
   if (columns !== undefined && columns.length !== found.length)
     throw sqlError('ER_VIEW_WRONG_LIST', "View's SELECT and view's field list have different column counts");
   const chosen = columns ?? found.map((column, i) => (isValidName(column.name) ? column.name : `Name_exp_${i + 1}`));
-  const unseen = new Set(chosen.map((column) => column.toLowerCase()));
-  const twice = chosen.find((column) => !unseen.delete(column.toLowerCase()));
-  if (twice !== undefined) throw sqlError('ER_DUP_FIELDNAME', `Duplicate column name '${twice}'`);
+  checkColumnNames(chosen);
   const view = { ...definition, query: names.rewrite(query), columns: chosen };
   try {
     new QueryPlanner(environment).planView(view);

@@ -15,6 +15,8 @@ export async function deleteRows(context: StatementContext, node: DeleteNode): P
     if (source.table === undefined) throw unsupported(`DELETE from a view or a derived table (${name})`);
     return { source, table: source.table };
   });
+  const twice = targets.find(({ source }, i) => targets.findIndex((other) => other.source === source) < i);
+  if (twice !== undefined) throw sqlError('ER_NONUNIQ_TABLE', `Not unique table/alias: '${twice.source.alias}'`);
   for (const { table } of targets) context.tracked.willWrite(table, context.node.current);
   const rows = await findRows(context, planned);
   const writer = new ForeignKeyWriter(context);
