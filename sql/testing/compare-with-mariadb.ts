@@ -53,6 +53,7 @@ function printDifference(answers: readonly string[]): string {
 
 class Comparison {
   statements = 0;
+  withUsing = 0;
   failed = 0;
   probes = 0;
   differences = 0;
@@ -71,6 +72,7 @@ class Comparison {
       const step = next.value;
       const [own, other] = await answersTo(this.clients, step);
       this[step.isProbe ? 'probes' : 'statements']++;
+      if (step.sql.includes('USING (')) this.withUsing++;
       if (isError(other)) this.failed++;
       if (!step.isProbe && this.statements % PROGRESS_STATEMENTS === 0) console.error(this.summary());
       if (own !== other) return this.report(seed, history, step, [own, other]);
@@ -81,8 +83,8 @@ class Comparison {
 
   summary(): string {
     return (
-      `-- ${this.statements} statements (${this.failed} failed in MariaDB), ${this.probes} reads of whole tables: ` +
-      `${this.differences} differences`
+      `-- ${this.statements} statements (${this.withUsing} with USING, ${this.failed} failed in MariaDB), ` +
+      `${this.probes} reads of whole tables: ${this.differences} differences`
     );
   }
 

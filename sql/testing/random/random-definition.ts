@@ -1,5 +1,6 @@
 import { isAvoided } from './avoided';
 import { RandomExpressions } from './random-expressions';
+import { joinById } from './random-join';
 import {
   ID,
   type RandomColumn,
@@ -20,7 +21,8 @@ type Change = (schema: RandomSchema, table: RandomTable) => Clause;
 
 export function createTable(schema: RandomSchema): RandomStatement {
   const { random } = schema;
-  const columns = random.list(3, 6, () => newColumn(schema));
+  const columns = [...sharedColumns(schema), ...random.list(2, 4, () => newColumn(schema))];
+  if (random.once(2)) columns.reverse();
   const table: RandomTable = {
     name: schema.newName('t'),
     columns,
@@ -48,12 +50,25 @@ export function createTable(schema: RandomSchema): RandomStatement {
 export function randomDefinition(schema: RandomSchema): RandomStatement {
   const { random } = schema;
   const table = random.of(schema.tables);
-  const statement = random.once(4) ? random.of([createView, createView, renameTable, truncate, dropTable]) : alterTable;
+  const statement = random.once(4)
+    ? random.of([createView, createView, createJoinView, renameTable, truncate, dropTable])
+    : alterTable;
   return { ...statement(schema, table), kind: 'definition', table };
 }
 
 function newColumn(schema: RandomSchema, type = randomType(schema.random)): RandomColumn {
   return { name: schema.newName('c'), type, isNullable: !schema.random.once(4) };
+}
+
+/** Columns with the names of another table's, for `USING`. Their types can differ. */
+function sharedColumns(schema: RandomSchema): RandomColumn[] {
+  const { random, tables } = schema;
+  if (tables.length === 0) return random.list(1, 2, () => newColumn(schema));
+  const shared = random.of(tables).columns.filter(() => random.once(2));
+  return shared.map(({ name, type }) => {
+    const ownType = random.of([type, type, randomType(random, type.kind), randomType(random)]);
+    return { ...newColumn(schema, ownType), name };
+  });
 }
 
 function definitionOf(schema: RandomSchema, column: RandomColumn): string {
@@ -238,6 +253,12 @@ function createView(schema: RandomSchema, table: RandomTable): Clause {
     sql: `CREATE OR REPLACE VIEW ${view.name} AS SELECT ${names} FROM ${table.name} WHERE id < 5 OR ${condition}`,
     apply: () => (schema.views = [...views.filter((other) => other !== old), view]),
   };
+}
+
+function createJoinView(schema: RandomSchema, table: RandomTable): Clause {
+  const { sql, columns } = joinById(schema.random, schema.tables, schema.random.once(5));
+  const view = { ...table, name: schema.newName('v'), columns };
+  return { sql: `CREATE VIEW ${view.name} AS ${sql}`, apply: () => schema.views.push(view) };
 }
 
 function renameTable(schema: RandomSchema, table: RandomTable): Clause {

@@ -184,7 +184,9 @@ export class RandomExpressions {
     const { random } = this;
     const { name, columns } = random.of(this.tables);
     const inner = `s.${random.of([ID, ...columns.filter(({ type }) => type.kind === 'integer')]).name}`;
+    // In the subquery, a name without a table means its own column, if it has one.
     const outer = this.simple(['integer']);
+    if (columns.some((column) => column.name === outer && column.type.kind !== 'integer')) return this.subquery();
     const not = random.of(['', 'NOT ']);
     return random.of([
       // If the subquery has a NULL and no match, some plans of MariaDB give 0 instead of NULL.

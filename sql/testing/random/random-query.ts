@@ -1,25 +1,13 @@
-import { isAvoided } from './avoided';
 import type { Random } from './random';
 import { RandomExpressions } from './random-expressions';
-import { ID, type RandomColumn, type RandomSchema, type RandomStatement, type RandomTable } from './random-schema';
+import { type RandomJoin, RandomJoins, columnsOf, namesIn, pairOf, randomMistake } from './random-join';
+import type { RandomSchema, RandomStatement } from './random-schema';
 import { COMPARED_KINDS, type Kind } from './random-values';
 
 /** A random `SELECT`. A query with a `LIMIT` also has a total order, so that only one answer is correct. */
 export function randomQuery(schema: RandomSchema): RandomStatement {
   const sql = schema.random.once(12) ? union(schema) : select(schema);
   return { sql, kind: 'query', isOrdered: sql.includes('ORDER BY') };
-}
-
-export function columnsOf({ columns }: RandomTable, alias: string): RandomColumn[] {
-  return [ID, ...columns].map((column) => ({ ...column, name: `${alias}.${column.name}` }));
-}
-
-/** Draws a column of each list, such that the pair is not avoided. */
-function pairOf(random: Random, use: 'compare' | 'union', ...lists: (readonly RandomColumn[])[]): string[] {
-  for (;;) {
-    const [a, b] = lists.map((list) => random.of(list)).map(({ name, type }) => ({ sql: name, type }));
-    if ((a!.type.kind === b!.type.kind || random.once(4)) && !isAvoided(use, a!, b!)) return [a!.sql, b!.sql];
-  }
 }
 
 function union({ random, tables }: RandomSchema): string {
@@ -31,26 +19,50 @@ function union({ random, tables }: RandomSchema): string {
 }
 
 function select({ random, tables, views }: RandomSchema): string {
-  const sources = random.list(1, random.once(3) ? 3 : 1, (i) => ({
-    table: random.of([...tables, ...views]),
-    alias: 'abc'[i]!,
-  }));
-  const columns = sources.map(({ table, alias }) => columnsOf(table, alias));
-  const expressions = new RandomExpressions(random, columns.flat(), tables);
-  const joins = sources.map(({ table, alias }, i) => {
-    if (i === 0) return `${table.name} ${alias}`;
-    const on = pairOf(random, 'compare', columns.slice(0, i).flat(), columns[i]!).join(' = ');
-    const more = random.once(4) ? ` AND ${alias}.id ${random.of(['<', '>'])} ${random.below(15)}` : '';
-    return `${random.of(['JOIN', 'JOIN', 'LEFT JOIN', 'RIGHT JOIN'])} ${table.name} ${alias} ON ${on}${more}`;
-  });
+  const count = random.of([1, 1, 1, 1, 2, 2, 2, 3, 3, 4]);
+  const mistake = count === 1 ? undefined : randomMistake(random);
+  const join = new RandomJoins(random, [...tables, ...views], { mistake, mustNotFail: false }).list(count);
+  if (mistake === 'clause') return withAnyName(random, join);
+  if (mistake !== undefined) return `SELECT ${stars(random, join)} FROM ${join.sql}`;
+  const expressions = new RandomExpressions(random, namesIn(join), tables);
   const condition = random.once(2) ? expressions.mixedCondition() : expressions.condition(1);
-  const from = `FROM ${joins.join(' ')}${random.once(3) ? '' : ` WHERE ${condition}`}`;
-  const ids = sources.map(({ alias }) => `${alias}.id`);
-  return random.once(4) ? grouped(random, expressions, from) : plain(random, expressions, ids, from);
+  const from = `FROM ${join.sql}${random.once(count === 1 ? 3 : 2) ? '' : ` WHERE ${condition}`}`;
+  return random.once(4) ? grouped(random, expressions, from) : plain(random, expressions, join, from);
 }
 
-function plain(random: Random, expressions: RandomExpressions, ids: readonly string[], from: string): string {
-  const output = random.once(6) ? '*' : random.list(1, 2, (i) => `${expressions.value()} AS o${i}`).join(', ');
+function stars(random: Random, { sources }: RandomJoin): string {
+  const ofTable = `${random.of(sources).alias}.*`;
+  return random.of(['*', '*', '*', ofTable, `*, ${ofTable}`]);
+}
+
+/** Uses a name without its table in one clause. The name can be ambiguous, or mean a column of the select list. */
+function withAnyName(random: Random, join: RandomJoin): string {
+  const { name, shortName } = random.of(join.shown.filter(({ type }) => type.kind === 'integer'));
+  const from = `FROM ${join.sql}`;
+  const namesake = random.of(namesIn(join).filter((column) => column.name.endsWith(`.${shortName}`)));
+  const column = namesake.type.kind === 'integer' ? namesake.name : name;
+  const output = random.of([stars(random, join), column, `${column} AS p`, 'a.id']);
+  return random.of([
+    `SELECT ${shortName} ${from}`,
+    `SELECT ${output} ${from} WHERE ${shortName} > 1`,
+    `SELECT ${output} ${from} WHERE EXISTS (SELECT 1 FROM (SELECT 2 AS two) s WHERE two < ${shortName})`,
+    `SELECT ${output} ${from} HAVING ${random.of([shortName, name])} > 1`,
+    `SELECT COUNT(*) AS o0 ${from} GROUP BY ${column} HAVING ${random.of([shortName, name])} > 1`,
+    `SELECT ${output} ${from} ORDER BY ${shortName}${random.of(['', ' + 1'])}, ${idsOf(join).join(', ')}`,
+    `SELECT COUNT(*) AS o0 ${from} GROUP BY ${shortName}`,
+    `SELECT ${name}, COUNT(*) AS o0 ${from} GROUP BY ${shortName}, ${name}`,
+  ]);
+}
+
+function idsOf({ sources }: RandomJoin): string[] {
+  return sources.map(({ alias }) => `${alias}.id`);
+}
+
+function plain(random: Random, expressions: RandomExpressions, join: RandomJoin, from: string): string {
+  const ids = idsOf(join);
+  const output = random.once(ids.length === 1 ? 6 : 2)
+    ? stars(random, join)
+    : random.list(1, 2, (i) => `${expressions.value()} AS o${i}`).join(', ');
   if (random.once(2)) return `SELECT ${output} ${from}`;
   const direction = random.of(['', ' DESC']);
   // Often sort all columns in the same direction, because only then can an index deliver the order.

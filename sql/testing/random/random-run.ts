@@ -40,9 +40,13 @@ function nextStatement(schema: RandomSchema): RandomStatement {
 }
 
 /** The tables that a statement can have changed, even if it has failed. */
-function changedBy({ sql, table }: RandomStatement, { tables }: RandomSchema): string[] {
+function changedBy({ sql, table, joined = [] }: RandomStatement, { tables }: RandomSchema): string[] {
   const changed = tables.filter(
-    (other) => other === table || sql.startsWith('ROLLBACK') || (table !== undefined && hasForeignKey(other)),
+    (other) =>
+      other === table ||
+      joined.includes(other) ||
+      sql.startsWith('ROLLBACK') ||
+      (table !== undefined && hasForeignKey(other)),
   );
   return changed.map(({ name }) => name);
 }

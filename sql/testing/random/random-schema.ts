@@ -32,6 +32,8 @@ export interface RandomStatement {
   readonly isOrdered?: boolean;
   /** The table whose rows or definition the statement changes. */
   readonly table?: RandomTable;
+  /** The tables of a joined write. */
+  readonly joined?: readonly RandomTable[];
   /** Updates the `RandomSchema`. It is called if the statement has succeeded. */
   readonly apply?: () => void;
 }

@@ -1,6 +1,7 @@
 import { isAvoided } from './avoided';
 import type { Random } from './random';
 import { RandomExpressions } from './random-expressions';
+import { type RandomJoin, RandomJoins, namesIn, randomMistake } from './random-join';
 import {
   ID,
   type RandomColumn,
@@ -15,6 +16,8 @@ import { anyLiteral, ordinaryLiteral, randomKind } from './random-values';
 const IDS = 16;
 
 export function randomWrite(schema: RandomSchema): RandomStatement {
+  const joined = schema.random.once(5) ? joinedWrite(schema) : undefined;
+  if (joined !== undefined) return joined;
   const table = schema.random.of(schema.tables);
   const write = schema.random.of([insert, insert, insert, insert, insertSelect, update, update, update, remove]);
   return { sql: write(schema, table), kind: 'write', table };
@@ -108,4 +111,35 @@ function remove(schema: RandomSchema, table: RandomTable): string {
 function rowsOf({ random, tables }: RandomSchema, table: RandomTable): string {
   const condition = new RandomExpressions(random, [ID, ...table.columns], tables).safeCondition();
   return `WHERE ${condition} ORDER BY id${random.of(['', ' DESC'])}${random.once(2) ? ' LIMIT 2' : ''}`;
+}
+
+/** The tables have no foreign keys, because the plan decides whether the join sees the effects of a cascade. */
+function joinedWrite({ random, tables }: RandomSchema): RandomStatement | undefined {
+  const joined = tables.filter((table) => !hasForeignKey(table));
+  if (joined.length === 0) return undefined;
+  const mistake = randomMistake(random);
+  const join = new RandomJoins(random, joined, { mistake, mustNotFail: true }).list(2 + random.below(2));
+  const stored = join.sources.filter(({ table }) => table !== undefined);
+  if (stored.length === 0) return undefined;
+  const condition = mistake === 'clause' ? 'id > 2' : new RandomExpressions(random, namesIn(join), []).safeCondition();
+  const where = `WHERE ${condition}`;
+  const { alias, table } = random.of(stored);
+  // MariaDB counts a row twice if two aliases of its table find it.
+  const other = stored.find((source) => source.table !== table && random.once(2));
+  const targets = other === undefined ? [alias] : [alias, other.alias];
+  const assignments = targets.map((target) => joinedAssignment(random, join, target));
+  const update = `UPDATE ${join.sql} SET ${assignments.join(', ')} ${where}`;
+  const sql = random.of([
+    ...[update, update, update],
+    `DELETE ${targets.join(', ')} FROM ${join.sql} ${where}`,
+    `DELETE FROM ${targets.join(', ')} USING ${join.sql} ${where}`,
+  ]);
+  return { sql, kind: 'write', table: table!, joined };
+}
+
+/** The value is a constant, because SQL leaves open which of several matching rows would supply it. */
+function joinedAssignment(random: Random, join: RandomJoin, target: string): string {
+  const column = random.of(join.sources.find(({ alias }) => alias === target)!.columns.slice(1));
+  const isShort = join.shown.includes(column) && namesIn(join).some(({ name }) => name === column.shortName);
+  return `${isShort ? column.shortName : column.name} = ${ordinaryLiteral(random, column.type.kind)}`;
 }
