@@ -136,6 +136,8 @@ export const ERROR_CODES = {
   ER_FK_COLUMN_CANNOT_CHANGE: { code: 1832, sqlState: 'HY000' },
   ER_FK_COLUMN_CANNOT_CHANGE_CHILD: { code: 1833, sqlState: 'HY000' },
   ER_MALFORMED_PACKET: { code: 1835, sqlState: 'HY000' },
+  ER_ALTER_OPERATION_NOT_SUPPORTED: { code: 1845, sqlState: '0A000' },
+  ER_ALTER_OPERATION_NOT_SUPPORTED_REASON: { code: 1846, sqlState: '0A000' },
   ER_QUERY_TIMEOUT: { code: 3024, sqlState: 'HY000' },
   ER_INVALID_JSON_TEXT_IN_PARAM: { code: 3141, sqlState: '22032' },
   ER_SECURE_TRANSPORT_REQUIRED: { code: 3159, sqlState: 'HY000' },

@@ -11,6 +11,7 @@ import type { AlterTableNode } from '#sql/parser/definition-nodes';
 import { parseCondition } from '#sql/parser/parse';
 import { checkForeignKeys, checkTable, publicIdsOf, withEntryFormat } from '#sql/table-definition/define-table';
 
+import { type AlterWork, checkMethod } from './alter-method';
 import { alteredTable } from './altered-table';
 import { canKeepStoredValues } from './column-changes';
 import { raiseCounter } from './counters';
@@ -60,9 +61,10 @@ class TableAlteration {
     private readonly context: DefinitionContext,
     private readonly schema: Schema,
     readonly old: Table,
-    { changes }: AlterTableNode,
+    private readonly node: AlterTableNode,
     counter: Counter | undefined,
   ) {
+    const { changes } = node;
     requireIdle(schema, relatedTableIds(schema, old));
     const to = changes.flatMap((change) => (change.kind === 'rename' ? [change.to] : [])).at(-1);
     const place = to === undefined ? old : { database: databaseNamed(schema, context.databaseOf(to)), name: to.name };
@@ -77,7 +79,19 @@ class TableAlteration {
   }
 
   plan(): Plan {
+    checkMethod(this.node, this.work());
     return { ...(this.needsCopy() ? this.byCopy() : this.inPlace()), notes: this.notes.errors };
+  }
+
+  private work(): AlterWork {
+    const { old, next } = this;
+    if (this.needsCopy()) return 'copy';
+    const { checksForeignKeys, checksConstraints } = this.context.settings;
+    const { foreignKeys, checks } = this.newConstraints();
+    if (checksForeignKeys && foreignKeys.length > 0) return 'foreignKey';
+    if (checksConstraints && checks.length > 0) return 'check';
+    const [before, after] = [old, next].map(({ indexes }) => indexes.map(({ id }) => id));
+    return isSameValue(before, after) ? 'definition' : 'index';
   }
 
   needsCopy(): boolean {

@@ -106,7 +106,13 @@ export type TableChange =
   /** A clause of the list in `ignored.ts`. */
   | { readonly kind: 'nothing' };
 
-export interface AlterTableNode {
+/** The most work and the strongest lock that a statement allows. The server may need less. */
+export interface AlterMethod {
+  algorithm?: 'DEFAULT' | 'INSTANT' | 'NOCOPY' | 'INPLACE' | 'COPY';
+  lock?: 'DEFAULT' | 'NONE' | 'SHARED' | 'EXCLUSIVE';
+}
+
+export interface AlterTableNode extends Readonly<AlterMethod> {
   readonly kind: 'alterTable';
   readonly table: TableName;
   readonly changes: readonly TableChange[];

@@ -33,10 +33,10 @@ export const IGNORED = {
     reason: 'The planner can use every index. The result is the same.',
     clauses: ['INVISIBLE', 'IGNORED'],
   },
-  alterMethod: {
+  keyUpkeep: {
     place: 'ALTER TABLE',
-    reason: 'The server chooses how it changes a table. The result is the same.',
-    clauses: ['ALGORITHM', 'LOCK', 'DISABLE KEYS', 'ENABLE KEYS'],
+    reason: 'Indexes are always maintained, as in InnoDB.',
+    clauses: ['DISABLE KEYS', 'ENABLE KEYS'],
   },
   dropBehavior: { place: 'DROP', reason: 'MySQL ignores them after DROP, too.', clauses: ['RESTRICT', 'CASCADE'] },
   viewOptions: {

@@ -1,6 +1,6 @@
 import { unsupported } from '#kit/sql/errors';
 
-import type { AlterTableNode, ColumnPlace, TableChange } from '../definition-nodes';
+import type { AlterMethod, AlterTableNode, ColumnPlace, TableChange } from '../definition-nodes';
 import type { ExpressionParser } from '../expression-parser';
 import { acceptIgnored } from '../ignored';
 import type { TokenStream } from '../token-stream';
@@ -30,18 +30,19 @@ export function parseAlterTable(parser: ExpressionParser): AlterTableNode {
   if (tokens.isNext('IF', 'EXISTS')) throw unsupported('ALTER TABLE IF EXISTS');
   const table = tokens.tableName();
   const options = new TableOptions(tokens);
+  const method: AlterMethod = {};
   const isEmpty = tokens.isAtEnd || tokens.isNext(';');
-  const changes = isEmpty ? [] : tokens.list(() => parseChanges(parser, options)).flat();
+  const changes = isEmpty ? [] : tokens.list(() => parseChanges(parser, options, method)).flat();
   const { comment, autoIncrement, collation } = options.fields;
   if (comment !== undefined) changes.push({ kind: 'comment', comment });
   if (autoIncrement !== undefined) changes.push({ kind: 'autoIncrement', next: autoIncrement });
   if (collation !== undefined) changes.push({ kind: 'collation', collation });
   changes.sort((left, right) => (RANKS[left.kind] ?? 0) - (RANKS[right.kind] ?? 0));
-  return { kind: 'alterTable', table, changes: changes.length === 0 ? [{ kind: 'nothing' }] : changes };
+  return { kind: 'alterTable', table, ...method, changes: changes.length === 0 ? [{ kind: 'nothing' }] : changes };
 }
 
-/** Parses what stands between two commas. The options of the table go into `options`. */
-function parseChanges(parser: ExpressionParser, options: TableOptions): TableChange[] {
+/** Parses what stands between two commas. Other clauses than changes go into `options` and `method`. */
+function parseChanges(parser: ExpressionParser, options: TableOptions, method: AlterMethod): TableChange[] {
   const { tokens } = parser;
   if (tokens.accept('ADD')) return parseAdditions(parser);
   if (tokens.accept('DROP')) return [parseRemoval(tokens)];
@@ -51,7 +52,7 @@ function parseChanges(parser: ExpressionParser, options: TableOptions): TableCha
   if (tokens.accept('FORCE')) return [{ kind: 'rebuild' }];
   const verb = tokens.acceptOneOf('CHANGE', 'MODIFY');
   if (verb !== undefined) return [parseModification(parser, verb)];
-  if (acceptAlterMethod(tokens)) return [];
+  if (acceptAlterMethod(tokens, method) || acceptIgnored(tokens, 'keyUpkeep')) return [];
   if (!options.accept())
     throw tokens.next.kind === 'word'
       ? unsupported(`ALTER TABLE … ${tokens.next.word}`)
@@ -60,13 +61,15 @@ function parseChanges(parser: ExpressionParser, options: TableOptions): TableCha
   return [];
 }
 
-/** Takes a clause such as `ALGORITHM = INPLACE`, if one comes next. */
-export function acceptAlterMethod(tokens: TokenStream): boolean {
-  const clause = acceptIgnored(tokens, 'alterMethod');
-  if (clause !== 'ALGORITHM' && clause !== 'LOCK') return clause !== undefined;
+/** Takes a clause such as `ALGORITHM = INPLACE`, if one comes next, and puts it into `method`. */
+export function acceptAlterMethod(tokens: TokenStream, method: AlterMethod): boolean {
+  const clause = tokens.acceptOneOf('ALGORITHM', 'LOCK');
+  if (clause === undefined) return false;
   tokens.accept('=');
   const values = clause === 'LOCK' ? ['NONE', 'SHARED', 'EXCLUSIVE'] : ['INSTANT', 'NOCOPY', 'INPLACE', 'COPY'];
-  if (!tokens.acceptOneOf('DEFAULT', ...values)) throw tokens.error(`expected DEFAULT, ${values.join(', ')}`);
+  const value = tokens.acceptOneOf('DEFAULT', ...values);
+  if (value === undefined) throw tokens.error(`expected DEFAULT, ${values.join(', ')}`);
+  Object.assign(method, { [clause.toLowerCase()]: value });
   return true;
 }
 

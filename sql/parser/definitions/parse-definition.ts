@@ -2,7 +2,14 @@
 import { sqlError, unsupported } from '#kit/sql/errors';
 import { collationField, collationOf } from '#sql/values/collations';
 
-import type { AlterTableNode, CreateViewNode, DefinitionNode, StatementNode, TableChange } from '../definition-nodes';
+import type {
+  AlterMethod,
+  AlterTableNode,
+  CreateViewNode,
+  DefinitionNode,
+  StatementNode,
+  TableChange,
+} from '../definition-nodes';
 import type { ExpressionParser } from '../expression-parser';
 import { acceptIgnored } from '../ignored';
 import type { TokenStream } from '../token-stream';
@@ -96,8 +103,9 @@ function parseCreateIndex(tokens: TokenStream, kind: 'unique' | 'plain'): AlterT
 function parseOnTable(tokens: TokenStream, parseChange: () => TableChange): AlterTableNode {
   tokens.expect('ON');
   const node = { kind: 'alterTable', table: tokens.tableName(), changes: [parseChange()] } as const;
-  while (acceptAlterMethod(tokens));
-  return node;
+  const method: AlterMethod = {};
+  while (acceptAlterMethod(tokens, method));
+  return { ...node, ...method };
 }
 
 function parseDatabaseOptions(tokens: TokenStream): { readonly collation?: string; readonly comment?: string } {
