@@ -129,7 +129,10 @@ export function withRowsDeleted(schema: Schema, { id }: Table, owner: string): S
   return withJobs(withoutTable(schema, id), job);
 }
 
-/** Replaces the table with an empty one that has another id. So the statement is fast even for a large table. */
+/**
+ * Replaces the table with an empty one that has another id. So the statement is fast even for a large table. Its writes
+ * are blocked first, so that no transaction commits rows into a table that others already see as empty.
+ */
 export function truncate(
   { node, databaseOf, settings }: DefinitionContext,
   schema: Schema,
@@ -146,7 +149,7 @@ export function truncate(
   const family = relatedTableIds(schema, old);
   requireIdle(schema, family);
   return {
-    preparation: announcement(family.length > 1 ? family : []),
+    preparation: announcement(family),
     publish: (newest) => ({
       ...withTable(withRowsDeleted(newest, old, node.id), { ...old, id: newest.nextTableId, firstId: undefined }),
       nextTableId: newest.nextTableId + 1,
