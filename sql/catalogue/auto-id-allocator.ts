@@ -9,9 +9,13 @@ import type { Table } from '#kit/sql/table';
 const BATCH = 1_000n;
 const COUNTER_MAX = 2n ** 64n - 1n;
 
+type CountedTable = Pick<Table, 'id' | 'version'>;
+
 interface Range {
   next: bigint;
   readonly end: bigint;
+  /** The newest version of the table for which the range is known to be valid. */
+  version: number;
 }
 
 /**
@@ -25,23 +29,30 @@ export class AutoIdAllocator {
   constructor(private readonly client: TransactionClient) {}
 
   /** Allocates `count` consecutive ids, and returns the first one. Clients compute the others from it. */
-  async next({ id }: Pick<Table, 'id'>, count = 1n): Promise<bigint> {
+  async next(table: CountedTable, count = 1n): Promise<bigint> {
     for (;;) {
-      const range = this.ranges.get(id);
-      if (range !== undefined && range.next + count <= range.end) return (range.next += count) - count;
-      await this.extend(id, 1n, count);
+      const range = this.ranges.get(table.id);
+      if (range === undefined || range.next + count > range.end) await this.extend(table, 1n, count);
+      else if (range.version < table.version) await this.alone(table, () => this.checkRange(table, range));
+      else return (range.next += count) - count;
     }
   }
 
+  /** The table has changed, perhaps by `AUTO_INCREMENT = n`. So the range stays only if the counter has not moved. */
+  private async checkRange({ id, version }: CountedTable, range: Range): Promise<void> {
+    if (counterOf(await this.client.getNewest(counterKey(id))) !== range.end) range.next = range.end;
+    range.version = version;
+  }
+
   /** Records that a statement has stored an explicit id. The next id that this node allocates is greater. */
-  async used({ id }: Pick<Table, 'id'>, value: bigint): Promise<void> {
+  async used(table: CountedTable, value: bigint): Promise<void> {
     while (value >= 1n) {
-      const range = this.ranges.get(id);
+      const range = this.ranges.get(table.id);
       if (range !== undefined && (value < range.end || range.end === COUNTER_MAX)) {
         if (value >= range.next) range.next = value + 1n;
         return;
       }
-      await this.extend(id, value, 1n);
+      await this.extend(table, value, 1n);
     }
   }
 
@@ -52,24 +63,26 @@ export class AutoIdAllocator {
     return range?.end === stored ? range.next : stored;
   }
 
-  /**
-   * Reserves at least `count` more ids that are at least `min`. If a reservation is in flight, it only waits for that
-   * one. So the caller must check the range again.
-   */
-  private extend(id: number, min: bigint, count: bigint): Promise<void> {
-    const waiting = this.waiting.get(id) ?? this.reserve(id, min, count).finally(() => this.waiting.delete(id));
+  /** Reserves at least `count` more ids that are at least `min`. The caller must check the range again. */
+  private extend(table: CountedTable, min: bigint, count: bigint): Promise<void> {
+    return this.alone(table, () => this.reserve(table, min, count));
+  }
+
+  /** If other work on the table's range is in flight, it only waits for that. */
+  private alone({ id }: CountedTable, work: () => Promise<void>): Promise<void> {
+    const waiting = this.waiting.get(id) ?? work().finally(() => this.waiting.delete(id));
     this.waiting.set(id, waiting);
     return waiting;
   }
 
-  private async reserve(id: number, min: bigint, count: bigint): Promise<void> {
+  private async reserve({ id, version }: CountedTable, min: bigint, count: bigint): Promise<void> {
     const old = this.ranges.get(id);
     if (old?.end === COUNTER_MAX)
       throw sqlError('ER_AUTOINC_READ_FAILED', 'Failed to read auto-increment value from storage engine');
     const range = await this.client.run((transaction) => takeRange(transaction, id, min, count));
     // If no other node has reserved ids since, the old range continues, and its rest is not lost.
     if (old?.end === range.next) range.next = old.next;
-    this.ranges.set(id, range);
+    this.ranges.set(id, { ...range, version });
   }
 }
 
@@ -82,7 +95,12 @@ function counterOf(stored: Uint8Array | undefined): bigint {
   return stored === undefined ? 1n : decodeUint64(stored);
 }
 
-async function takeRange(transaction: ClientTransaction, id: number, min: bigint, count: bigint): Promise<Range> {
+async function takeRange(
+  transaction: ClientTransaction,
+  id: number,
+  min: bigint,
+  count: bigint,
+): Promise<Omit<Range, 'version'>> {
   const known = counterOf(await transaction.get(counterKey(id)));
   const next = known > min ? known : min;
   const wanted = next + (count > BATCH ? count : BATCH);

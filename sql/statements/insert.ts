@@ -174,7 +174,9 @@ class Inserter {
    */
   private async allocateRowIds(count: bigint): Promise<bigint> {
     const { ids } = this.context;
-    return this.automatic === undefined ? ids.next(this.table, count) : 2n ** 63n + (await ids.next({ id: 0 }, count));
+    return this.automatic === undefined
+      ? ids.next(this.table, count)
+      : 2n ** 63n + (await ids.next({ id: 0, version: 0 }, count));
   }
 
   private async insertRow(given: NewRow, expected: StoredRow, rowId: bigint): Promise<void> {
@@ -194,7 +196,7 @@ class Inserter {
         // Imported rows have these numbers. Skip more and more of them.
         skip *= 2n;
         next = this.keyed(next.row, (rowId = (await this.allocateRowIds(skip)) + skip - 1n));
-      } else if (conflict.index === undefined && given.needsId && table.primaryKey[0] === automatic) {
+      } else if (given.needsId && (conflict.index?.columns ?? table.primaryKey)[0] === automatic) {
         // Another server has inserted a row with an explicit id that equals the generated one.
         await ids.markUsed(next.row[automatic!] as bigint);
       } else if (this.node.isReplace) {
