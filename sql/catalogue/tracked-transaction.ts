@@ -1,9 +1,13 @@
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import { tableChanged } from '#kit/sql/errors';
-import type { Schema } from '#kit/sql/schema';
+import type { Schema, TableLock } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 
 import { TableBlocked } from './blocked-tables';
+
+export function isSameLock(left: TableLock, right: TableLock): boolean {
+  return left.node === right.node && left.connection === right.connection && left.table === right.table;
+}
 
 /** A transaction, the schema as of its start, and the tables that it writes. */
 export class TrackedTransaction {
@@ -22,13 +26,23 @@ export class TrackedTransaction {
    * changed while the node had no lease, or the node has given up its lease.
    */
   isRevoked = false;
+  /** The `WRITE` locks that sessions have held during the transaction. */
+  readonly writeLocks: TableLock[] = [];
   /** Called for each table whose rows a statement changes. If it throws, the statement fails. */
   beforeWrite: ((table: Table) => void) | undefined;
 
   constructor(
     readonly transaction: ClientTransaction,
     readonly schema: Schema,
-  ) {}
+  ) {
+    this.noteLocks(schema);
+  }
+
+  noteLocks({ locks = [] }: Schema): void {
+    for (const lock of locks)
+      if (lock.mode === 'write' && !this.writeLocks.some((known) => isSameLock(known, lock)))
+        this.writeLocks.push(lock);
+  }
 
   get writesTables(): boolean {
     return this.written.size > 0;

@@ -20,6 +20,8 @@ export interface DefinitionContext {
   readonly interruption: Interruption;
   /** Commits a version of the schema, unless a lock of the session has lapsed. */
   readonly commit: NonNullable<ChangeOptions['commit']>;
+  /** Throws if the table locks of this schema do not allow the statement. */
+  readonly checkLocks: (schema: Schema) => void;
   readonly settings: SessionSettings;
   readonly planner: (schema: Schema) => Planner;
 }

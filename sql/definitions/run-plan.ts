@@ -68,11 +68,19 @@ class TablesBusy extends Error {}
  * Makes the statement wait, and then plan again, if one of the tables has an unfinished change.
  * @param kinds the kinds of jobs to wait for; by default all
  */
-export function requireIdle({ jobs }: Schema, ids: readonly number[], kinds?: readonly SchemaJob['kind'][]): void {
-  for (const job of jobs) {
+export function requireIdle(schema: Schema, ids: readonly number[], kinds?: readonly SchemaJob['kind'][]): void {
+  if (hasUnfinishedChange(schema, ids, kinds)) throw new TablesBusy();
+}
+
+export function hasUnfinishedChange(
+  { jobs }: Schema,
+  ids: readonly number[],
+  kinds?: readonly SchemaJob['kind'][],
+): boolean {
+  return jobs.some((job) => {
     const tables = job.kind === 'undo' ? job.tables : [job.tableId];
-    if ((kinds?.includes(job.kind) ?? true) && tables.some((id) => ids.includes(id))) throw new TablesBusy();
-  }
+    return (kinds?.includes(job.kind) ?? true) && tables.some((id) => ids.includes(id));
+  });
 }
 
 /** @param planFor gets the newest schema. It may be called several times */
@@ -131,6 +139,7 @@ class PlanRun {
   private async begin(planFor: (schema: Schema) => Plan): Promise<boolean> {
     const edit = (schema: Schema): Schema => {
       this.setUndo(undefined);
+      this.context.checkLocks(schema);
       this.plannedVersion = schema.version;
       this.plan = planFor(schema);
       const { preparation } = this.plan;

@@ -82,14 +82,17 @@ function parseStart({ tokens }: ExpressionParser): SessionNode {
   if (!tokens.accept('TRANSACTION')) throw unsupported(`START ${tokens.next.text}`);
   if (!tokens.isNext('WITH') && !tokens.isNext('READ')) return { kind: 'begin' };
   let isReadOnly: boolean | undefined;
+  let fixesSnapshot = false;
   do {
-    // Every transaction takes its snapshot when it begins.
-    if (tokens.accept('WITH', 'CONSISTENT', 'SNAPSHOT')) continue;
+    if (tokens.accept('WITH', 'CONSISTENT', 'SNAPSHOT')) {
+      fixesSnapshot = true;
+      continue;
+    }
     const mode = parseAccessMode(tokens);
     if (isReadOnly === !mode) throw tokens.error('READ ONLY contradicts READ WRITE');
     isReadOnly = mode;
   } while (tokens.accept(',') || tokens.isNext('WITH') || tokens.isNext('READ'));
-  return { kind: 'begin', ...(isReadOnly !== undefined && { isReadOnly }) };
+  return { kind: 'begin', fixesSnapshot, ...(isReadOnly !== undefined && { isReadOnly }) };
 }
 
 /** @returns whether the mode is `READ ONLY` */

@@ -29,7 +29,7 @@ export interface LockTablesNode {
 }
 
 export type SessionNode =
-  | { readonly kind: 'begin'; readonly isReadOnly?: boolean }
+  | { readonly kind: 'begin'; readonly isReadOnly?: boolean; readonly fixesSnapshot?: boolean }
   /** `chains`: `AND CHAIN`, which begins the next transaction with the same characteristics. */
   | { readonly kind: 'commit' | 'rollback'; readonly chains: boolean }
   | { readonly kind: 'savepoint' | 'rollbackTo' | 'release'; readonly name: string }

@@ -79,7 +79,8 @@ async function control(
     case 'begin':
       if (transaction.isOpen) await transaction.commit();
       await tableLocks.unlock();
-      return transaction.begin(node.isReadOnly === undefined ? {} : { isReadOnly: node.isReadOnly });
+      await transaction.begin(node.isReadOnly === undefined ? {} : { isReadOnly: node.isReadOnly });
+      return node.fixesSnapshot && transaction.keepSnapshot();
     case 'commit':
     case 'rollback': {
       const { characteristics } = transaction;

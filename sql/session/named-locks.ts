@@ -16,6 +16,9 @@ interface LockHolder {
 /** The longest pause between two attempts to get a lock, in milliseconds. */
 const POLL_MS_MAX = 100;
 
+/** Each server counts its connections from 1. Programs compare a holder with `CONNECTION_ID()`, or pass it to `KILL`. */
+const OTHER_SERVER = 2 ** 31;
+
 const decoder = new TextDecoder();
 const keyOf = (name: string): Uint8Array => catalogueKey(`lock/${name}`);
 
@@ -119,11 +122,12 @@ export class NamedLocks {
     return held.reduce((sum, [, { count }]) => sum + count, 0);
   }
 
-  /** The id of the connection that has the lock. That connection may belong to another server. */
+  /** The id of the connection that has the lock, plus `OTHER_SERVER` if it belongs to another server. */
   async holderOf(name: string): Promise<number | undefined> {
     const holder = await this.shared.node.client.run((transaction) => liveHolder(transaction, name));
     await this.lease.confirm();
-    return holder?.connection;
+    if (holder === undefined) return undefined;
+    return holder.connection + (holder.node === this.shared.node.id ? 0 : OTHER_SERVER);
   }
 
   private remove(name: string, hold?: LockHold): Promise<void> {

@@ -28,12 +28,10 @@ export async function runDefinition(state: SessionState, run: StatementRun, node
       "Can't execute the given command because you have active locked tables",
     );
   await shared.node.confirmSchema();
-  await run.whenUnlocked(() =>
-    shared.node.withSchema(async (schema) => {
-      for (const table of changedBy(node, schema))
-        tableLocks.check({ database: run.databaseOf(table), name: table.name, mode: 'write' });
-    }),
-  );
+  const checkLocks = (schema: Schema): void => {
+    for (const table of changedBy(node, schema))
+      tableLocks.check({ database: run.databaseOf(table), name: table.name, mode: 'write' }, { schema });
+  };
   const context: DefinitionContext = {
     node: shared.node,
     ids: shared.ids,
@@ -42,10 +40,11 @@ export async function runDefinition(state: SessionState, run: StatementRun, node
     nowMs: state.startedAtMs,
     interruption: run.interruption,
     commit: (change) => state.lockLease.commit(new TrackedTransaction(change, shared.node.current)),
+    checkLocks,
     settings: state,
     planner: (schema: Schema) => run.planner(schema),
   };
-  return executeDefinition(context, node);
+  return run.whenUnlocked(() => executeDefinition(context, node));
 }
 
 /** The tables and views that a statement creates, changes or drops. */

@@ -103,7 +103,11 @@ export class SessionState implements SessionContext, SessionSettings {
       variables: this.userVariables,
       sleep: (ms) => this.interruption.sleep(ms),
       getLock: (name, timeoutMs) =>
-        this.lockCalls.once(`get ${name}`, () => this.namedLocks.acquire(name, timeoutMs, this.interruption)),
+        this.lockCalls.once(`get ${name}`, async () => {
+          const isTaken = await this.namedLocks.acquire(name, timeoutMs, this.interruption);
+          if (isTaken) this.transaction.renewUnusedSnapshot();
+          return isTaken;
+        }),
       releaseLock: (name) => this.lockCalls.once(`release ${name}`, () => this.namedLocks.release(name)),
       releaseAllLocks: () => this.lockCalls.once('all', () => this.namedLocks.releaseAll()),
       lockHolder: (name) => this.namedLocks.holderOf(name),

@@ -14,6 +14,13 @@ export interface TransactionCharacteristics {
   readonly renewsSnapshot: boolean;
 }
 
+interface OpenTransaction {
+  tracked: TrackedTransaction;
+  readonly characteristics: TransactionCharacteristics;
+  /** `outdated`: the snapshot is unused, and older than a lock that the session has got or waited for. */
+  snapshot: 'unused' | 'outdated' | 'used';
+}
+
 /** An estimate of the memory of a savepoint. */
 const savepointBytes = (name: string): number => 128 + 2 * name.length;
 
@@ -21,7 +28,7 @@ const savepointBytes = (name: string): number => 128 + 2 * name.length;
 export class SessionTransaction {
   /** What `SET TRANSACTION` has chosen for the next transaction only. */
   private next: Partial<TransactionCharacteristics> | undefined;
-  private open: { tracked: TrackedTransaction; readonly characteristics: TransactionCharacteristics } | undefined;
+  private open: OpenTransaction | undefined;
   /** The oldest is first. Names are in lower case. */
   private savepoints: { readonly name: string; readonly position: number }[] = [];
   /** The names in `savepoints`, so that a new name needs no search. Some programs never release a savepoint. */
@@ -67,9 +74,22 @@ export class SessionTransaction {
   /** Begins a transaction. None may be open. */
   async begin(chosen: Partial<TransactionCharacteristics> = {}): Promise<TrackedTransaction> {
     const characteristics = { ...this.characteristics, ...chosen };
-    this.open = { tracked: await this.node.begin(), characteristics };
+    this.open = { tracked: await this.node.begin(), characteristics, snapshot: 'unused' };
     this.forgetNext();
     return this.open.tracked;
+  }
+
+  /** From now on, a lock no longer gives the open transaction a new snapshot. */
+  keepSnapshot(): void {
+    if (this.open !== undefined) this.open.snapshot = 'used';
+  }
+
+  /**
+   * MySQL takes a snapshot at the first read, not at `BEGIN`. So a transaction that begins with `GET_LOCK`, or with the
+   * wait for a table lock, must see what the last holder has written.
+   */
+  renewUnusedSnapshot(): void {
+    if (this.open?.snapshot === 'unused') this.open.snapshot = 'outdated';
   }
 
   /** The transaction for a statement that uses tables. `undefined` if the statement runs in autocommit mode. */
@@ -77,9 +97,11 @@ export class SessionTransaction {
     const { open } = this;
     if (open === undefined) return this.variables.isOn('autocommit') ? undefined : this.begin();
     open.tracked.checkValid();
-    if (!open.characteristics.renewsSnapshot) return open.tracked;
     const { transaction } = open.tracked;
-    if (!transaction.hasMutations && !transaction.hasProtectedReads) return this.restart();
+    const canRestart = !transaction.hasMutations && !transaction.hasProtectedReads;
+    if (open.snapshot === 'outdated' && canRestart) return this.restart();
+    if (!open.characteristics.renewsSnapshot) return open.tracked;
+    if (canRestart) return this.restart();
     await this.node.withSchema(async () => this.node.readsAt(await transaction.renewSnapshot()));
     return open.tracked;
   }
@@ -90,6 +112,7 @@ export class SessionTransaction {
     const tracked = await this.node.begin();
     this.node.end(open.tracked);
     open.tracked = tracked;
+    if (open.snapshot === 'outdated') open.snapshot = 'unused';
     this.savepoints = this.savepoints.map(({ name }) => ({ name, position: tracked.transaction.savepoint() }));
     return tracked;
   }

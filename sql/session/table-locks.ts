@@ -3,8 +3,9 @@
  * nothing for them while there are none.
  *
  * A transaction has no effect before its commit. So a lock does not wait for open transactions: their commits wait for
- * the lock. `LOCK TABLES` returns when every server has loaded the lock, and a server reports that only after its
- * commits in flight have ended (see `SchemaNode`). A lock is valid for one term of its server's lease (`LockLease`).
+ * a `READ` lock, and fail after a `WRITE` lock. `LOCK TABLES` returns when every server has loaded the lock, and a
+ * server reports that only after its commits in flight have ended (see `SchemaNode`). A lock is valid for one term of
+ * its server's lease (`LockLease`).
  */
 import { Backoff } from '#cluster/client/backoff';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
@@ -14,7 +15,8 @@ import type { Schema, TableLock } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 import { type ChangeOptions, changeSchema } from '#sql/catalogue/change-schema';
 import { startTimeMs, readLeases, readLiveLeases } from '#sql/catalogue/leases';
-import type { TrackedTransaction } from '#sql/catalogue/tracked-transaction';
+import { type TrackedTransaction, isSameLock } from '#sql/catalogue/tracked-transaction';
+import { hasUnfinishedChange } from '#sql/definitions/run-plan';
 import type { Interruption } from '#sql/executor/interruption';
 
 import type { LockHold, LockLease } from './lock-lease';
@@ -71,8 +73,8 @@ export class TableLocks {
     const { connection } = this;
     this.held = accesses.map((access) => ({ table: nameOf(access), mode: access.mode, node: node.id, connection }));
     try {
-      for (let other = await this.tryToLock(); other !== undefined; other = await this.tryToLock())
-        await this.untilReleased(other);
+      for (let obstacle = await this.tryToLock(); obstacle !== undefined; obstacle = await this.tryToLock())
+        await (obstacle === 'change' ? this.untilNoChange() : this.untilReleased(obstacle));
       await this.untilNoLateCommit(node.current.version);
       await this.lease.confirm();
     } catch (error) {
@@ -81,21 +83,36 @@ export class TableLocks {
     }
   }
 
-  /** @returns the lock that is in the way, if any */
-  private async tryToLock(): Promise<TableLock | undefined> {
+  /** @returns what is in the way, if anything: a lock, or an unfinished change of one of the tables */
+  private async tryToLock(): Promise<TableLock | 'change' | undefined> {
     const { node } = this.shared;
-    let other: TableLock | undefined;
+    let other: TableLock | 'change' | undefined;
     // Without a lease, others would take the new locks for those of a dead server.
     await node.confirmSchema();
     const hold = (this.hold = this.lease.hold(node.term));
     await changeSchema(node, (schema) => {
       other = this.held.map(({ table, mode }) => this.conflictOf(schema, table, mode)).find(Boolean);
+      if (this.meetsChange(schema)) other ??= 'change';
       return other === undefined ? { ...schema, locks: [...(schema.locks ?? []), ...this.held] } : schema;
     });
     if (other === undefined) return undefined;
     await this.lease.end(hold);
     this.hold = undefined;
     return other;
+  }
+
+  private meetsChange(schema: Schema): boolean {
+    const tables = schema.tables.filter((table) => this.held.some((lock) => lock.table === nameOf(table)));
+    const ids = tables.map(({ id }) => id);
+    return hasUnfinishedChange(schema, ids);
+  }
+
+  private untilNoChange(): Promise<void> {
+    const { node } = this.shared;
+    return this.until('another statement is changing the table', async () => {
+      await node.refresh();
+      return !this.meetsChange(node.current);
+    });
   }
 
   /** A server whose lease has expired has not seen the locks, and its last commit may still be in flight. */
@@ -157,9 +174,8 @@ export class TableLocks {
    * @param isNamed whether the statement names the table. A cascade may reach tables that the session has not locked
    * @throws TableLocked; SqlError if the session has locks, but not the one that it needs
    */
-  check(access: TableAccess, isNamed = true): void {
-    const { current } = this.shared.node;
-    if (current.locks === undefined && !this.isHolding) return;
+  check(access: TableAccess, { isNamed = true, schema = this.shared.node.current } = {}): void {
+    if (schema.locks === undefined && !this.isHolding) return;
     const table = nameOf(access);
     if (this.isHolding) {
       const own = this.held.filter((lock) => lock.table === table);
@@ -171,7 +187,7 @@ export class TableLocks {
           `Table '${access.name}' was locked with a READ lock and can't be updated`,
         );
     }
-    const other = this.conflictOf(current, table, access.mode);
+    const other = this.conflictOf(schema, table, access.mode);
     if (other !== undefined) throw new TableLocked(other);
   }
 
@@ -181,31 +197,38 @@ export class TableLocks {
     const tables = new Set<Table>();
     this.written.set(tracked, tables);
     tracked.beforeWrite = (table) => {
-      this.check({ database: table.database, name: table.name, mode: 'write' }, false);
+      this.check({ database: table.database, name: table.name, mode: 'write' }, { isNamed: false });
       tables.add(table);
     };
   }
 
-  /** Commits as soon as no other session has locked a table that the transaction writes. */
+  /**
+   * Commits as soon as no other session has locked a table that the transaction writes. After a `WRITE` lock, it is
+   * aborted instead: the holder relied on being the only writer, and neither of the two has seen the other's rows.
+   */
   commit(tracked: TrackedTransaction): Promise<CommitOutcome> {
     const { node } = this.shared;
-    return this.lease.commit(tracked, () => {
-      if (node.current.locks === undefined) return undefined;
-      const other = [...(this.written.get(tracked) ?? [])]
-        .map((table) => this.conflictOf(node.current, nameOf(table), 'write'))
-        .find(Boolean);
-      return other && this.untilReleased(other);
+    const gate = (): Promise<void> | undefined => {
+      if (node.current.locks === undefined && tracked.writeLocks.length === 0) return undefined;
+      const tables = [...(this.written.get(tracked) ?? [])].map(nameOf);
+      const other = tables.map((table) => this.conflictOf(node.current, table, 'write')).find(Boolean);
+      if (other !== undefined) return this.untilReleased(other);
+      const past = tracked.writeLocks.find((lock) => !this.isOwn(lock) && tables.includes(lock.table));
+      if (past !== undefined) throw new TableLocked(past);
+      return undefined;
+    };
+    return this.lease.commit(tracked, gate).catch((error: unknown) => {
+      if (!(error instanceof TableLocked)) throw error;
+      return { kind: 'aborted', reason: `another session has locked ${error.lock.table} during this transaction` };
     });
   }
 
   /** @throws SqlError ER_LOCK_WAIT_TIMEOUT after `lock_wait_timeout` */
   untilReleased(lock: TableLock): Promise<void> {
     const { node } = this.shared;
-    const isSame = (other: TableLock): boolean =>
-      other.node === lock.node && other.connection === lock.connection && other.table === lock.table;
     return this.until(`connection ${lock.connection} has locked ${lock.table}`, async () => {
       await node.refresh();
-      if (node.current.locks?.some(isSame) !== true) return true;
+      if (node.current.locks?.some((other) => isSameLock(other, lock)) !== true) return true;
       if ((await readLiveLeases(node)).some((lease) => lease.node === lock.node)) return false;
       return this.removeOfDead(lock.node);
     });
