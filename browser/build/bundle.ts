@@ -37,7 +37,7 @@ const OPTIONS: BundleOptions = {
 };
 
 /** The packages that the given code imports. */
-const SHARED_PACKAGES = ['@bufbuild/protobuf/wire', '@noble/hashes/legacy', 're2js'];
+const SHARED_PACKAGES = ['@bufbuild/protobuf/wire', '@noble/hashes/legacy'];
 
 /**
  * Generates the browser's version of `grader/worker/shared-modules.ts`: a static table of all modules that stores

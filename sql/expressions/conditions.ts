@@ -92,8 +92,8 @@ export function regexpLike([operand, pattern, given]: readonly Expression[], ses
   // `m`: multiline mode. `n`: a dot also matches a newline. `u` (only `\n` ends a line) is always on.
   const modes = (flags.includes('m') ? '(?m)' : '') + (flags.includes('n') ? '(?s)' : '');
   const lastCase = flags.replace(/[^ci]/g, '').at(-1);
-  return matched('regexp_like', [operand!, pattern!], session, (text, { isCaseSensitive }) =>
-    regexpPattern(modes + text, { isCaseSensitive: lastCase === undefined ? isCaseSensitive : lastCase === 'c' }),
+  return matched('regexp_like', [operand!, pattern!], session, (text, collation) =>
+    regexpPattern(modes + text, collation, lastCase === undefined ? collation.isCaseSensitive : lastCase === 'c'),
   );
 }
 

@@ -2,8 +2,6 @@
  * Goal: a short statement cannot cause much work that nothing interrupts. Method: count steps, or expect a refusal.
  * `npx typekv bench --only statements` measures the times.
  */
-import { RE2JS } from 're2js';
-
 import { Scope } from '#sql/expressions/scope';
 import { testSession } from '#sql/testing/memory-sql';
 
@@ -58,23 +56,6 @@ test('a column is renamed in a long check, unless its name has another meaning t
   );
   await session.run('ALTER TABLE t RENAME COLUMN a TO b');
   await expect(session.run('ALTER TABLE t RENAME COLUMN day TO c')).rejects.toMatchObject({ code: 1235 });
-});
-
-test.each([
-  'a{1000}'.repeat(100),
-  '(?:(?:abcdefghij){10}){100}'.repeat(10),
-  `(?:${'a'.repeat(100)})(?i){1000}`,
-  `(?:[)]\\)${'a'.repeat(100)}){0,1000}`,
-  '[b-\u{1e900}]'.repeat(20),
-  '[b-\\x{1e900}]'.repeat(20),
-  '\\pL'.repeat(500),
-])('RE2 does not compile the expensive pattern number %#', async (pattern) => {
-  const session = await testSession();
-  const compilations = jest.spyOn(RE2JS, 'compile');
-  await Promise.allSettled([session.run(`SELECT '' REGEXP '${pattern.replaceAll('\\', '\\\\')}'`)]);
-  expect(compilations).not.toHaveBeenCalled();
-  expect(await session.run("SELECT 'ab' REGEXP '^[\\\\pL\\\\s一-龥]{1,1000}$'")).toBe('1');
-  expect(compilations).toHaveBeenCalled();
 });
 
 test.each([

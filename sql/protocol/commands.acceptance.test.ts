@@ -56,6 +56,16 @@ test('text rows and binary rows give a driver the same values, of the types of t
   expect(await rowsOf(db.execute('SELECT * FROM t'))).toEqual([expected]);
 });
 
+test.each([
+  [undefined, 'utf8mb4_0900_ai_ci', 1],
+  ['utf8mb4', 'utf8mb4_0900_ai_ci', 1],
+  ['utf8mb4_bin', 'utf8mb4_bin', 0],
+  ['latin1', 'latin1_swedish_ci', 1],
+])('a login with the option %s gives literals and parameters the collation %s', async (charset, name, isEqual) => {
+  const db = await driver({ charset, rowsAsArray: true });
+  expect(await rowsOf(db.execute("SELECT @@collation_connection, ? = 'ann'", ['Ann']))).toEqual([[name, isEqual]]);
+});
+
 test('a prepared statement belongs to the database of its PREPARE, also with a cached plan', async () => {
   const db = await driver({ rowsAsArray: true, multipleStatements: true });
   for (const name of ['second', 'first'])

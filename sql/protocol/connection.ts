@@ -96,7 +96,7 @@ export class ClientConnection {
     const { startSession, parse, memory } = this.options;
     const session = await startSession(login);
     this.commands = new CommandHandler(this.packets, session, login.capabilities, parse, memory);
-    session.setNames(login.characterSet);
+    session.setNames(login.names.characterSet, login.names.collation);
     this.commands.acknowledge();
   }
 

@@ -5,7 +5,7 @@ import { SERVER_VERSION } from '#sql/server-version';
 
 import { CAPABILITY, SERVER_CAPABILITIES, STATUS } from './capabilities';
 import { Payload, PayloadReader } from './payload';
-import { characterSetOfId, decodeName } from './wire-text';
+import { type LoginNames, decodeName, namesOfId } from './wire-text';
 
 export const PASSWORD_PLUGIN = 'mysql_native_password';
 const SALT_BYTES = 20;
@@ -53,7 +53,7 @@ export interface Login {
   readonly proof: Buffer;
   readonly database: string | undefined;
   readonly plugin: string;
-  readonly characterSet: string;
+  readonly names: LoginNames;
 }
 
 /** The length of the packet with which a client requests TLS. The login packet begins with the same fields. */
@@ -70,21 +70,23 @@ export function readLogin(payload: Buffer): Login {
   const has = (bit: number): boolean => (capabilities & bit) !== 0;
   if (!has(CAPABILITY.protocol41))
     throw sqlError('ER_NOT_SUPPORTED_AUTH_MODE', 'Client does not support the protocol 4.1');
-  const characterSet = characterSetOfId(reader.take(TLS_REQUEST_BYTES - 4)[4]!);
+  const names = namesOfId(reader.take(TLS_REQUEST_BYTES - 4)[4]!);
+  const { characterSet } = names;
   const user = decodeName(reader.terminated(), characterSet);
   const proof = has(CAPABILITY.longAuthentication) ? reader.text() : reader.take(reader.integer(1));
   const hasDatabase = has(CAPABILITY.connectWithDatabase) && !reader.isAtEnd;
   const database = hasDatabase ? decodeName(reader.terminated(), characterSet) || undefined : undefined;
-  return { capabilities, user, proof, database, plugin: readPlugin(reader, capabilities), characterSet };
+  return { capabilities, user, proof, database, plugin: readPlugin(reader, capabilities), names };
 }
 
 /** Reads `COM_CHANGE_USER`, which is a new login on a connection that had the login `before`. */
 export function readChangeOfUser(payload: Buffer, before: Login): Login {
   const reader = new PayloadReader(payload, 1);
   const [name, proof, databaseName] = [reader.terminated(), reader.take(reader.integer(1)), reader.terminated()];
-  const characterSet = reader.isAtEnd ? before.characterSet : characterSetOfId(reader.integer(2));
+  const names = reader.isAtEnd ? before.names : namesOfId(reader.integer(2));
+  const { characterSet } = names;
   const [user, database] = [decodeName(name, characterSet), decodeName(databaseName, characterSet) || undefined];
-  return { ...before, user, proof, database, plugin: readPlugin(reader, before.capabilities), characterSet };
+  return { ...before, user, proof, database, plugin: readPlugin(reader, before.capabilities), names };
 }
 
 function readPlugin(reader: PayloadReader, capabilities: number): string {

@@ -1,7 +1,7 @@
 /** Converts between text and the bytes on a connection. */
 import { bytesAsSent, decodeStatement, showRawBytes, validText } from '#sql/parser/raw-bytes';
 import { characterSetNamed } from '#sql/values/character-sets';
-import { collationOf } from '#sql/values/collations';
+import { collationOf, findCollationById } from '#sql/values/collations';
 import type { SqlType } from '#sql/values/sql-type';
 
 /** At its login, a client names a character set by the id of one of its collations. */
@@ -14,11 +14,27 @@ const COLLATION_IDS = `
   utf8mb3:33,76,83,192-223
 `;
 
+/** The character set and the collation of a connection, as `SET NAMES` has them. */
+export interface LoginNames {
+  readonly characterSet: string;
+  readonly collation?: string;
+}
+
+/** Drivers send `utf8mb4_general_ci` or `utf8mb4_unicode_ci` if the program has asked for no collation. */
+const DRIVER_DEFAULT_IDS = [45, 224];
+
 /**
- * As in MySQL, an unknown id stands for the server's default.
+ * Reads the id of a collation in a login. If TypeKV lacks the collation, the id only names its character set.
  * @throws SqlError ER_NOT_SUPPORTED_YET for a character set that is not supported
  */
-export function characterSetOfId(id: number): string {
+export function namesOfId(id: number): LoginNames {
+  const found = DRIVER_DEFAULT_IDS.includes(id) ? undefined : findCollationById(id);
+  if (found === undefined) return { characterSet: characterSetOfId(id) };
+  return { characterSet: found.characterSet.name, collation: found.name };
+}
+
+/** As in MySQL, an unknown id stands for the server's default. */
+function characterSetOfId(id: number): string {
   for (const [, name, ranges] of COLLATION_IDS.matchAll(/(\w+):(\S+)/g))
     for (const [, first, last = first] of ranges!.matchAll(/(\d+)(?:-(\d+))?/g))
       if (id >= Number(first) && id <= Number(last)) return characterSetNamed(name!).name;

@@ -5,7 +5,7 @@ import { bytesOf, compareBytes } from '#kit/bytes';
 import { COLLATIONS, type Collation, collationNamed, findCollation, findCollationById } from './collations';
 
 /** All texts of up to three of these characters. They include some that sort before a space, or have no weight. */
-const CHARACTERS = ['', '\0', '\t', ' ', 'a', 'ß', '😀'];
+const CHARACTERS = ['', '\0', '\t', ' ', 'a', 'A', 'ß', '😀', '😁'];
 const TEXTS = [...new Set(CHARACTERS.flatMap((a) => CHARACTERS.flatMap((b) => CHARACTERS.map((c) => a + b + c))))];
 
 /** The definition of PAD SPACE: texts compare as if they were padded to the same length. */
@@ -33,6 +33,14 @@ test.each(COLLATIONS)('in $name, the sort key of a text begins with the key pref
     startsOf(text).some((start) => !collation.sortKey(text).startsWith(collation.sortKeyPrefix(start))),
   );
   expect(wrong).toEqual([]);
+});
+
+test('texts have the same hash key if they have the same sort key, and only then', () => {
+  const { hashKey, sortKey } = collationNamed('utf8mb4_0900_ai_ci');
+  const texts = [...TEXTS, 'SS', '😁', ...Array.from({ length: 0x3000 }, (_, i) => String.fromCodePoint(i))];
+  const count = (keyOf: (text: string) => string): number => new Set(texts.map(keyOf)).size;
+  const pairs = count((text) => JSON.stringify([hashKey(text), sortKey(text)]));
+  expect([count(hashKey), count(sortKey)]).toEqual([pairs, pairs]);
 });
 
 test('sort keys never change, because indexes store them', () => {

@@ -13,6 +13,7 @@ import {
   isCharacterSetName,
 } from './character-sets';
 import { compareText } from './compare-text';
+import { asciiHashKey, weightComparator } from './weights/compare-weights';
 import * as tables from './weights/tables.generated';
 import { weightFunction } from './weights/weight-table';
 
@@ -31,6 +32,8 @@ export interface Collation {
   /** Whether `sortKey` returns the text itself. */
   readonly isIdentity: boolean;
   readonly compare: (left: string, right: string) => number;
+  /** Two texts have the same key if, and only if, they are equal. It is never stored. */
+  readonly hashKey: (text: string) => string;
   /** A well-formed text whose code points, and so its UTF-8 bytes, compare as the collation compares the text. */
   readonly sortKey: (text: string) => string;
   /** The sort keys of all texts that match `LIKE 'prefix%'` begin with this text. */
@@ -82,9 +85,8 @@ function define(characterSet: CharacterSet, name: string, id: number, weights: W
     isCaseSensitive: !name.endsWith('_ci'),
     hasExpansions: [UCA_400, UCA_520, UCA_1400].includes(weights),
     isIdentity,
-    compare: isIdentity
-      ? compareText
-      : (left, right) => (left === right ? 0 : compareText(sortKey(left), sortKey(right))),
+    compare: isIdentity ? compareText : weightComparator(weights, padsSpace),
+    hashKey: sortKey === UCA_1400 ? asciiHashKey(weights) : sortKey,
     sortKey,
     sortKeyPrefix,
     weights,

@@ -16,7 +16,7 @@ export function compareText(left: string, right: string): number {
  * Maps a UTF-16 code unit so that units sort like code points. Surrogates (0xd800 to 0xdfff) encode the highest code
  * points, so they must sort after all other units.
  */
-function inOrderOfCodePoints(unit: number): number {
+export function inOrderOfCodePoints(unit: number): number {
   if (unit < 0xd800) return unit;
   return unit < 0xe000 ? unit + 0x2000 : unit - 0x800;
 }

@@ -126,6 +126,9 @@ export function sortComparator(type: SqlType): Order {
   );
 }
 
+/** Texts of up to so many characters are sorted faster without keys, because a comparison ends at a difference. */
+const COMPARED_LENGTH_MAX = 1_000;
+
 /**
  * Returns a function that maps texts to keys, whose code points are in the order of `ORDER BY`. Equal values have the
  * same key.
@@ -133,9 +136,9 @@ export function sortComparator(type: SqlType): Order {
  */
 export function sortKeyOf(type: SqlType): ((text: string) => string) | undefined {
   if (isJson(type)) return jsonSortKey;
-  return type.kind === 'text' && type.collation !== undefined && !isMemberType(type)
-    ? collationOf(type).sortKey
-    : undefined;
+  if (type.kind !== 'text' || type.collation === undefined || isMemberType(type)) return undefined;
+  const isShort = (type.declared?.length ?? Infinity) <= COMPARED_LENGTH_MAX;
+  return isShort ? undefined : collationOf(type).sortKey;
 }
 
 /** A value by which rows are sorted. */
@@ -177,8 +180,8 @@ export function comparison(left: SqlType, right: SqlType): (left: Value, right: 
 /** Returns a function that computes keys for hash tables. Equal values of the type have the same key. */
 export function hashKeyOf(type: SqlType): (value: Value) => string {
   if (type.kind !== 'text' || (type.collation === undefined && !isJson(type))) return hashKey;
-  const sortKey = isJson(type) ? jsonKey : collationOf(type).sortKey;
-  return (value) => hashKey(value === null ? null : sortKey(value as string));
+  const keyOf = isJson(type) ? jsonKey : collationOf(type).hashKey;
+  return (value) => hashKey(value === null ? null : keyOf(value as string));
 }
 
 /** A key for hash tables that ignores collations: see `hashKeyOf`. */

@@ -50,7 +50,10 @@ export class SimulatedSqlCluster {
     );
     await Promise.all(nodes.map((node) => node.start()));
     const cluster = new SimulatedSqlCluster(nodes);
-    await nodes[0]!.service!.host.changeSchema((schema) => withTable(schema, numbersTable(schema.version + 1)));
+    // The database of lab6 stores no collation, so its texts compare by their code points.
+    await nodes[0]!.service!.host.changeSchema(({ collations: _, ...schema }) =>
+      withTable(schema, numbersTable(schema.version + 1)),
+    );
     return cluster;
   }
 

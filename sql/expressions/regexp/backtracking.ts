@@ -4,16 +4,15 @@
  */
 import { type Pattern, tooComplex } from '../like-pattern';
 import { widthAt } from '../strings';
-import { countProperties } from './compile-cost';
-import { type RegexpNode, type RepeatNode, invalidRegexp } from './parse-regexp';
+import { type Atom, Atoms } from './atoms';
+import type { RegexpNode, RepeatNode } from './parse-regexp';
 
 /** Matches one part of a pattern. @returns the next step, or the end of this path: whether it has matched */
 type Step = () => Step | boolean;
 
 /** The most numbers on the stack. This limits the memory of a match. */
 const STACK_MAX = 8_000_000;
-/** The most different classes of characters and Unicode properties in a pattern. They are slow to compile. */
-const CLASSES_MAX = 1_000;
+const SAME_BUT_FOR_CASE = /^(.)\1$/isu;
 
 export class BacktrackingMatcher implements Pattern {
   private text = '';
@@ -27,8 +26,7 @@ export class BacktrackingMatcher implements Pattern {
   private readonly alternatives: Step[] = [];
   /** Pairs: an alternative and its position in the text, or the complement of a register and its earlier value. */
   private readonly stack: number[] = [];
-  private readonly atoms = new Map<string, Atom>();
-  private classes = 0;
+  private readonly atoms = new Atoms();
   private readonly first: Step;
 
   constructor(
@@ -119,10 +117,10 @@ export class BacktrackingMatcher implements Pattern {
   private compile(node: RegexpNode, next: Step, isBackward: boolean): Step {
     switch (node.kind) {
       case 'character':
-        return this.character(this.atom(node), next, isBackward);
+        return this.character(this.atoms.of(node), next, isBackward);
       case 'assertion': {
-        const atom = this.atom(node);
-        return () => atom.test(this.text, this.position) && next;
+        const atom = this.atoms.of(node);
+        return () => atom(this.text, this.position) && next;
       }
       case 'sequence': {
         const lastFirst = isBackward ? node.items : node.items.toReversed();
@@ -154,21 +152,11 @@ export class BacktrackingMatcher implements Pattern {
     }
   }
 
-  private atom({ source, ignoresCase }: { readonly source: string; readonly ignoresCase: boolean }): Atom {
-    const flags = ignoresCase ? 'iuy' : 'uy';
-    const key = `${flags} ${source}`;
-    if (this.atoms.has(key)) return this.atoms.get(key)!;
-    this.classes += Math.max(Number(source.startsWith('[')), countProperties(source));
-    if (this.classes > CLASSES_MAX) throw tooComplex('REGEXP');
-    this.atoms.set(key, new Atom(source, flags));
-    return this.atoms.get(key)!;
-  }
-
   private character(atom: Atom, next: Step, isBackward: boolean): Step {
     return () => {
       const { text, position } = this;
       const at = isBackward ? position - (widthAt(text, position - 2) === 2 ? 2 : 1) : position;
-      if (at < 0 || at >= text.length || !atom.testCharacter(text, at)) return false;
+      if (at < 0 || at >= text.length || !atom(text, at)) return false;
       this.position = isBackward ? at : at + widthAt(text, at);
       return next;
     };
@@ -198,9 +186,10 @@ export class BacktrackingMatcher implements Pattern {
       const length = registers[register + 1]! - start;
       const at = isBackward ? this.position - length : this.position;
       if (start < 0 || at < 0 || at + length > text.length) return false;
-      for (let i = 0; i < length; i++) {
-        const [left, right] = [text[start + i]!, text[at + i]!];
-        if (left !== right && !(node.ignoresCase && left.toLowerCase() === right.toLowerCase())) return false;
+      for (let i = 0; i < length; i += widthAt(text, start + i)) {
+        const [left, right] = [text.codePointAt(start + i)!, text.codePointAt(at + i)!];
+        if (left !== right && !(node.ignoresCase && SAME_BUT_FOR_CASE.test(String.fromCodePoint(left, right))))
+          return false;
         this.stepsLeft--;
       }
       this.position = isBackward ? at : at + length;
@@ -228,30 +217,5 @@ export class BacktrackingMatcher implements Pattern {
       this.set(count, 0);
       return decide();
     };
-  }
-}
-
-/** A character, a class of characters, or an assertion. JavaScript's engine tests it at one position. */
-class Atom {
-  private readonly sticky: RegExp;
-  /** The results for the characters of ASCII that were tested. */
-  private readonly known: (boolean | undefined)[] = [];
-
-  constructor(source: string, flags: string) {
-    try {
-      this.sticky = new RegExp(source, flags);
-    } catch (error) {
-      throw invalidRegexp((error as Error).message);
-    }
-  }
-
-  test(text: string, position: number): boolean {
-    this.sticky.lastIndex = position;
-    return this.sticky.test(text);
-  }
-
-  testCharacter(text: string, position: number): boolean {
-    const unit = text.charCodeAt(position);
-    return unit < 128 ? (this.known[unit] ??= this.test(text, position)) : this.test(text, position);
   }
 }

@@ -54,21 +54,43 @@ function characterOfWeight(weight: number): string {
 /** Returns a function that maps a text to its weights, one character per weight. It parses the table on first use. */
 export function weightFunction(table: string): (text: string) => string {
   let runs: readonly Run[] | undefined;
-  const cache = new Map<number, string>();
-  const lookUp = (codePoint: number): string => {
+  return byCharacter((codePoint) => {
     runs ??= parseRuns(table);
-    const weights = weightsIn(findRun(runs, codePoint), codePoint).map(characterOfWeight).join('');
-    if (codePoint <= 0xffff) cache.set(codePoint, weights);
-    return weights;
-  };
+    return weightsIn(findRun(runs, codePoint), codePoint).map(characterOfWeight).join('');
+  });
+}
+
+/** The most arguments of one call of `String.fromCharCode`. */
+const CHUNK_UNITS = 8_192;
+
+/** Returns a function that replaces each character of a text. It caches the replacements. */
+export function byCharacter(lookUp: (codePoint: number) => string): (text: string) => string {
+  const replacementOf = cachedByCodePoint(lookUp);
   return (text) => {
-    // With `+=`, V8 would keep a node of 32 bytes for each character. `join` returns a flat string.
-    const weights: string[] = [];
+    // Appending each replacement to a string would be slower, and V8 would keep a node of 32 bytes for each.
+    let replaced = '';
+    const units: number[] = [];
     for (let i = 0; i < text.length; i++) {
       const codePoint = text.codePointAt(i)!;
       if (codePoint > 0xffff) i++;
-      weights.push(cache.get(codePoint) ?? lookUp(codePoint));
+      const replacement = replacementOf(codePoint);
+      for (let j = 0; j < replacement.length; j++) units.push(replacement.charCodeAt(j));
+      if (units.length >= CHUNK_UNITS) replaced += String.fromCharCode(...units.splice(0));
     }
-    return weights.join('');
+    return replaced + String.fromCharCode(...units);
+  };
+}
+
+/** Only the Basic Multilingual Plane is cached, which bounds the memory. */
+export function cachedByCodePoint(lookUp: (codePoint: number) => string): (codePoint: number) => string {
+  const ofAscii = new Array<string | undefined>(128).fill(undefined);
+  const others = new Map<number, string>();
+  return (codePoint) => {
+    if (codePoint < 128) return (ofAscii[codePoint] ??= lookUp(codePoint));
+    const found = others.get(codePoint);
+    if (found !== undefined) return found;
+    const computed = lookUp(codePoint);
+    if (codePoint <= 0xffff) others.set(codePoint, computed);
+    return computed;
   };
 }
