@@ -133,6 +133,23 @@ test(
   }),
 );
 
+test.each([
+  ['without tables gets the collation of the export', [], 'utf8mb4_0900_bin'],
+  ['with tables keeps its collation', ['CREATE TABLE own (id INT)'], 'utf8mb4_0900_ai_ci'],
+])('if an export stores no collations, a database %s', async (_, statements, expected) => {
+  const clock = new VirtualClock();
+  const run = async (): Promise<void> => {
+    const { client, node, session } = await cluster(clock, statements);
+    const imported: Schema = { version: 2, databases: ['test'], tables: [], nextTableId: 1, jobs: [] };
+    const tables = new TableImport({ client, runtime: clock }, imported, 'snapshot');
+    await tables.begin(false);
+    await tables.publish();
+    expect(await session.run('SELECT @@collation_database')).toBe(expected);
+    await node.stop();
+  };
+  await clock.run(run());
+});
+
 test('views, collations and constraints come with the tables, and an unfinished statement is undone', async () => {
   const clock = new VirtualClock();
   const run = async (): Promise<void> => {

@@ -3,7 +3,7 @@ import type { Schema } from '#kit/sql/schema';
 import { findTable, findView } from '#sql/catalogue/schema';
 import type { CreateViewNode, DefinitionNode } from '#sql/parser/definition-nodes';
 import { resolveView } from '#sql/planner/views';
-import { checkName } from '#sql/table-definition/define-table';
+import { checkName, meaningOfTexts } from '#sql/table-definition/define-table';
 
 import type { DefinitionContext } from './definition-context';
 import { Notes, alreadyExists, databaseNamed, isTaken, wrongKind } from './names';
@@ -24,7 +24,7 @@ export function createView({ databaseOf, planner }: DefinitionContext, schema: S
   if (findTable(schema, database, name) !== undefined) throw wrongKind(database, name, 'VIEW');
   const old = findView(schema, database, name);
   if (mode === 'alter' && old === undefined) throw unknownTable(database, name);
-  const meaning = { ...(collation && { collation }), usesDefaultCollations: true };
+  const meaning = meaningOfTexts(collation);
   const view = resolveView(planner(schema), { database, name, columns, query: text, ...meaning });
   return { publish: () => ({ ...schema, views: [...(schema.views ?? []).filter((other) => other !== old), view] }) };
 }

@@ -5,9 +5,8 @@ import { isSameName } from '#sql/catalogue/schema';
 import type { CheckNode } from '#sql/parser/definition-nodes';
 import { parseCondition } from '#sql/parser/parse';
 import { TokenStream } from '#sql/parser/token-stream';
-import { collationField, collationOf } from '#sql/values/collations';
 
-import { SUBQUERY, compileStored, findNondeterministic, nodesIn } from './stored-expression';
+import { SUBQUERY, compileStored, findNondeterministic, meaningOfTexts, nodesIn } from './stored-expression';
 
 /**
  * Returns the table with one more check. `checkChecks` tests its columns.
@@ -27,7 +26,7 @@ export function withCheck(table: Table, node: CheckNode, column?: number): Table
     throw sqlError('ER_SUBQUERIES_NOT_SUPPORTED', 'CHECK does not support subqueries or stored functions');
   if (impure !== undefined) throw notAllowed(impure, name);
   // As in MariaDB, the literals have the collation of the table, so that a dump keeps their meaning.
-  const meaning = { ...collationField(collationOf(table)), usesDefaultCollations: true };
+  const meaning = meaningOfTexts(table.collation);
   const check = { name, condition: withoutQualifiers(table, node), ...meaning, ...(isOfColumn && { column }) };
   return { ...table, checks: [...checks, check] };
 }

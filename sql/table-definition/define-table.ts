@@ -13,6 +13,7 @@ export { checkColumns, withCheck, withColumnRenamedInChecks } from './define-che
 export { convertedColumn, defaultOfNode, defineColumn, storedCollation } from './define-column';
 export { checkForeignKeys, withForeignKey } from './define-foreign-key';
 export { hasKeyOn, withEntryFormat, withIndex, withNeededPrefix, withPrimaryKey } from './define-index';
+export { meaningOfTexts } from './stored-expression';
 
 /**
  * Builds the definition of a new table. `checkForeignKeys` tests it against the other tables.

@@ -1,6 +1,6 @@
 /** Expressions that are part of a definition: defaults and checks. Their values may depend only on the row. */
 import { unsupported } from '#kit/sql/errors';
-import type { Table } from '#kit/sql/table';
+import type { StoredSql, Table } from '#kit/sql/table';
 import { valueTypeOf } from '#sql/catalogue/column-type';
 import { compile } from '#sql/expressions/compile';
 import type { SessionContext } from '#sql/expressions/compile-context';
@@ -20,6 +20,14 @@ const IMPURE = new Set(
     .trim()
     .split(/\s+/),
 );
+
+/**
+ * What a new view or check stores about its texts. With `utf8mb4_0900_bin` it stores nothing. So an object that stores
+ * nothing keeps its meaning when it is restored from a dump, which names that collation.
+ */
+export function meaningOfTexts(collation: string | undefined): StoredSql {
+  return collation === undefined ? {} : { collation, usesDefaultCollations: true };
+}
 
 /** All nodes of an expression, also those in its subqueries. */
 export function nodesIn(root: ExpressionNode): ExpressionNode[] {
