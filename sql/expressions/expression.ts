@@ -40,6 +40,8 @@ export interface Expression {
   readonly subqueries: readonly AsyncSubquery[];
   /** The position of the value in the rows of the query, if the expression is a column. */
   readonly slot?: number;
+  /** Whether it is a `DATE` or `DATETIME` column that is declared `NOT NULL`: see `withZeroDateTests`. */
+  readonly isNotNullDate?: boolean | undefined;
   readonly test?: IndexableCondition;
   /** Simpler conditions that are all true exactly if this one is, such as the two comparisons of `BETWEEN`. */
   readonly conjuncts?: readonly Expression[];

@@ -129,9 +129,12 @@ export class Scope {
     return found?.subqueries.length === 0 ? found : undefined;
   }
 
-  read({ source, column: { slot, type } }: SourceColumn): Expression {
+  read({ source, column }: SourceColumn): Expression {
+    const { slot, type } = column;
     this.usedSlots.add(slot);
-    return { type, evaluate: (row) => row[slot]!, uses: source.bit, isConstant: false, subqueries: [], slot };
+    const evaluate: Expression['evaluate'] = (row) => row[slot]!;
+    const isNotNullDate = isDeclaredNotNull(column) && ['date', 'datetime'].includes(type.declared?.name ?? '');
+    return { type, evaluate, uses: source.bit, isConstant: false, subqueries: [], slot, isNotNullDate };
   }
 
   /** An expression of the enclosing query, as this subquery sees it. */
@@ -140,7 +143,8 @@ export class Scope {
     this.usesOfParent |= outer.uses;
     const parent = this.parent!;
     const evaluate = (): Value => outer.evaluate(parent.current);
-    return { type: outer.type, evaluate, uses: 0, isConstant: false, subqueries: [], isOfOuterRow: true };
+    const { type, isNotNullDate } = outer;
+    return { type, evaluate, uses: 0, isConstant: false, subqueries: [], isOfOuterRow: true, isNotNullDate };
   }
 
   /** Returns the positions of the columns that expressions have referred to since the last call, and resets the set. */
@@ -187,6 +191,11 @@ export class Scope {
 
 export function ambiguousColumn(name: string, place: string): SqlError {
   return sqlError('ER_NON_UNIQ_ERROR', `Column '${name}' in ${place} is ambiguous`);
+}
+
+/** Unlike `isNotNull`, this also holds on the inner side of an outer join. */
+function isDeclaredNotNull({ origin, isNotNull = false }: ScopeColumn): boolean {
+  return origin === undefined ? isNotNull : !origin.table.columns[origin.column]!.isNullable;
 }
 
 /** The keys are in lower case. */

@@ -169,7 +169,7 @@ export class SourceBuilder {
     const [left, right] = [this.finish(draft.left, sources, scope), this.finish(draft.right, sources, scope)];
     const slots = new Set(draft.shown.map(({ column }) => column.slot));
     scope.operands = { mask: sourceMask(left) | sourceMask(right), slots };
-    const conditions = [...equal, ...this.planner.conditions(draft.on, scope, 'on clause')];
+    const conditions = [...equal, ...this.planner.conditions(draft.on, scope, 'on clause', draft.isOuter)];
     return { kind: 'join', isOuter: draft.isOuter, left, right, conditions };
   }
 }

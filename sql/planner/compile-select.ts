@@ -12,6 +12,7 @@ import { INTEGER } from '#sql/values/sql-type';
 import type { BuiltSources } from './build-sources';
 import type { Planner } from './planner';
 import { type Output, OutputNames, outputsOf, positionIn, withoutRepeats } from './select-list';
+import { withZeroDateTests } from './zero-dates';
 
 /** Each window function is one more step of the plan, and all steps are on the stack at once. MySQL allows 127. */
 const WINDOWS_MAX = 500;
@@ -202,7 +203,7 @@ export class SelectCompiler {
       return found ?? this.columnIn(this.selectedColumns, reference, place) ?? this.scope.outerColumn(reference, place);
     };
     const context = { ...this.planner.context(this.scope, place), alias };
-    return splitConjuncts(compile(node, context), context.session);
+    return splitConjuncts(compile(withZeroDateTests(node, context), context), context.session);
   }
 
   private orderKey(node: ExpressionNode): Expression {

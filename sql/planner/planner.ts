@@ -77,7 +77,12 @@ export interface Planner {
   cachedPlan<Plan>(statement: object, make: () => Plan): Plan;
   context(scope: Scope, place?: string): CompileContext;
   /** Splits a condition at its top-level `AND`s, and compiles each part. */
-  conditions(node: ExpressionNode | undefined, scope: Scope, place: string): readonly Expression[];
+  conditions(
+    node: ExpressionNode | undefined,
+    scope: Scope,
+    place: string,
+    isOuterJoin?: boolean,
+  ): readonly Expression[];
   /** @returns `undefined` if there is no limit */
   limitOf(node: LimitNode | undefined): { readonly count: number; readonly offset: number } | undefined;
 }
