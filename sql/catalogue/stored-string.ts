@@ -104,11 +104,18 @@ export function invalidJson(value: Value, { name, type }: Pick<Column, 'name' | 
   return sqlError('ER_CONSTRAINT_FAILED', `CONSTRAINT \`${name}\` failed: the value is not valid JSON`);
 }
 
+/** If an `ENUM` has the member `''`, an invalid value would become that member. So even `IGNORE` does not store it. */
+function reportNoMember({ name, members = [] }: ColumnType, place: ColumnTarget): void {
+  if (name === 'enum' && members.includes('')) throw truncatedAt(place);
+  throwOrWarn(truncatedAt(place), place);
+}
+
 /** An `ENUM` stores the empty text for a value that is no member. A `SET` leaves such a value out. */
-function membersOfNumber(number: bigint, { name, members = [] }: ColumnType, place: ColumnTarget): string {
+function membersOfNumber(number: bigint, type: ColumnType, place: ColumnTarget): string {
+  const { name, members = [] } = type;
   if (name === 'enum') {
     const member = members[Number(number) - 1];
-    if (member === undefined) throwOrWarn(truncatedAt(place), place);
+    if (member === undefined) reportNoMember(type, place);
     return member ?? '';
   }
   if (number >> BigInt(members.length) !== 0n) throwOrWarn(truncatedAt(place), place);
@@ -128,7 +135,7 @@ function membersOfText(text: string, type: ColumnType, place: ColumnTarget): str
   if (found.includes(undefined)) {
     const number = memberNumberOf(text, type);
     if (number !== undefined) return membersOfNumber(number, type, place);
-    throwOrWarn(truncatedAt(place), place);
+    reportNoMember(type, place);
   }
   return name === 'enum' ? (found[0] ?? '') : members.filter((member) => found.includes(member)).join(',');
 }

@@ -8,7 +8,7 @@ import { DOUBLE, INTEGER, type SqlType, isExact, isJson, isString, isTemporal } 
 import type { SessionContext } from './compile-context';
 import { type Expression, constant, convertedTo, deriveExpression, evaluatedOnce, valueIfConstant } from './expression';
 import { BOOLEAN } from './integer-types';
-import { validated, validatedOrNull } from './invalid-values';
+import { isRejected, validated } from './invalid-values';
 import { checkRepertoire } from './strings';
 import { checkedNumber } from './warnings';
 
@@ -35,7 +35,7 @@ export function buildComparison(
   const type = comparisonType(operands[0].type, operands[1].type, operator);
   const found = buildComparisonAs(type, operator, operands, session);
   // An index or a hash join evaluates the operands by itself, and must not read an invalid one as 0 either.
-  const [left, right] = [validatedOrNull(operands[0], type, session), validatedOrNull(operands[1], type, session)];
+  const [left, right] = [validated(operands[0], type, session), validated(operands[1], type, session)];
   return { ...found, test: { kind: 'compare', operator, left, right } };
 }
 
@@ -64,7 +64,7 @@ export function buildComparisonAs(
 
 /** An operand, converted to the type of its comparison. */
 export function castForComparison(type: SqlType, operand: Expression, session: SessionContext): Expression {
-  if (session.rejectsInvalid !== undefined) return convertedTo(type, validatedOrNull(operand, type, session));
+  if (isRejected(operand, session)) return convertedTo(type, validated(operand, type, session));
   return convertedTo(type, isExact(type) || type.kind === 'double' ? checkedNumber(operand, type, session) : operand);
 }
 

@@ -63,11 +63,6 @@ export function isRejected(operand: Expression, { rejectsInvalid }: SessionConte
   return rejectsInvalid === 'all' || (rejectsInvalid === 'constants' && operand.isConstant);
 }
 
-/** Keeps a check on the SQL server, because a store converts as a query does. */
-function onServer(checked: Expression, operand: Expression): Expression {
-  return checked === operand || checked.isConstant ? checked : { ...checked, needsSession: true };
-}
-
 /**
  * The same operand. Its evaluation throws ER_TRUNCATED_WRONG_VALUE for an invalid value, if the statement rejects that.
  */
@@ -76,15 +71,7 @@ export function validated(operand: Expression, to: SqlType, session: SessionCont
   const reject = (error: SqlError): never => {
     throw error;
   };
-  return onServer(replaceInvalid(operand, to, reject), operand);
-}
-
-/** Like `validated`, for a comparison. An invalid value that a write does not reject is NULL, with a warning. */
-export function validatedOrNull(operand: Expression, to: SqlType, session: SessionContext): Expression {
-  if (session.rejectsInvalid === undefined || isRejected(operand, session)) return validated(operand, to, session);
-  const ignore = (error: SqlError): null => {
-    session.warn?.(error);
-    return null;
-  };
-  return onServer(replaceInvalid(operand, to, ignore), operand);
+  const checked = replaceInvalid(operand, to, reject);
+  // The check stays on the SQL server, because a store converts as a query does.
+  return checked === operand || checked.isConstant ? checked : { ...checked, needsSession: true };
 }

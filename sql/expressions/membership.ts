@@ -8,7 +8,7 @@ import { refineConstant, castForComparison, comparisonTypes, keyOfType, fromBool
 import type { SessionContext } from './compile-context';
 import { type Expression, deriveExpression, evaluatedOnce, valueIfConstant } from './expression';
 import { BOOLEAN } from './integer-types';
-import { validatedOrNull } from './invalid-values';
+import { validated } from './invalid-values';
 import { checkRepertoire } from './strings';
 
 /** The hash keys of the values of a row. `null` stands for NULL. */
@@ -113,7 +113,7 @@ export function isIn(
   });
   const isPairwise = columns.every((column) => column.isPairwise);
   if (width > 1 || !isPairwise) return { condition, isPairwise };
-  const bounds = items.map((item, i) => validatedOrNull(item, columns[0]!.types[i]!, session));
+  const bounds = items.map((item, i) => validated(item, columns[0]!.types[i]!, session));
   return { condition: { ...condition, test: { kind: 'in', operand: operand[0]!, list: bounds } }, isPairwise };
 }
 

@@ -15,7 +15,7 @@ import type { Value } from '#kit/sql/value';
 import { buildArithmetic, finite, inRange, numericType } from '../arithmetic';
 import { type Expression, convertedTo, deriveExpression } from '../expression';
 import { integerType } from '../integer-types';
-import { validatedOrNull } from '../invalid-values';
+import { validated } from '../invalid-values';
 import { canWarn, checkedNumber, divisionByZero, isParsedAsNumber } from '../warnings';
 import { secondsScale } from './date-functions';
 import { type SqlFunction, strict } from './define-function';
@@ -60,7 +60,7 @@ function extreme(sign: number): SqlFunction {
           : type;
       const [order, converted] = [
         comparator(withoutJson(type)),
-        operands.map((operand) => convertedTo(type, convertedTo(compared, validatedOrNull(operand, type, session)))),
+        operands.map((operand) => convertedTo(type, convertedTo(compared, validated(operand, type, session)))),
       ];
       return deriveExpression(type, converted, (row) => {
         const values: Value[] = converted.map(({ evaluate }) => evaluate(row));
