@@ -49,7 +49,7 @@ test.each(COLUMNS.map(([type, values, key = 'v']) => [type, values, key]))(
       `INSERT INTO plain VALUES ${rows}`,
     );
     const conditions = [
-      ...VALUES.filter((value) => type !== 'TIME' || !value.includes('DATE')).flatMap((value) =>
+      ...VALUES.filter((value) => !/^(TIME|YEAR|BIT)/.test(type) || !value.includes('DATE')).flatMap((value) =>
         ['<=>', '<=', '>='].map((operator) => `v ${operator} ${value}`),
       ),
       ...["'a%'", "'a %'", "'abc%'", "'1%'", "'2020%'"].map((pattern) => `v LIKE ${pattern}`),

@@ -1,6 +1,7 @@
 import type { ColumnType, ColumnTypeName } from '#kit/sql/column-type';
 
 import { stringTypeOf } from './coercibility';
+import { rejectTimeAsDate } from './convert';
 import {
   INTEGER,
   NULL_TYPE,
@@ -36,8 +37,9 @@ function commonKind(types: readonly SqlType[], operation: string): SqlType {
   if (types.every((type) => isExact(type) || type.kind === 'double')) return doubleResultType(types, () => scale);
   if (areAll('date')) return { kind: 'date' };
   if (areAll('time')) return { kind: 'time', scale };
-  if (types.every((type) => isTemporal(type) && type.kind !== 'time')) return { kind: 'datetime', scale };
-  return stringTypeOf(types, operation);
+  if (!types.every(isTemporal)) return stringTypeOf(types, operation);
+  types.forEach(rejectTimeAsDate);
+  return { kind: 'datetime', scale };
 }
 
 /** A mix of signed and unsigned integers needs a decimal, because no integer type holds both ranges. */

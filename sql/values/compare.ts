@@ -12,6 +12,7 @@ import {
   memberNumber,
   needsConversion,
   rejectTimeAsDate,
+  rejectYearOrBit,
   splitNumber,
   toInteger,
 } from './convert';
@@ -42,6 +43,7 @@ export function comparisonType(left: SqlType, right: SqlType, operation = '='): 
 
 /** A date or a time decides the type, whatever the other value is. */
 function comparisonOfDates(types: readonly SqlType[]): SqlType {
+  types.forEach(rejectYearOrBit);
   if (types.every(({ kind }) => kind === 'date')) return { kind: 'date' };
   const kind = types.filter(isTemporal).every((type) => type.kind === 'time') ? 'time' : 'datetime';
   if (kind === 'datetime') types.forEach(rejectTimeAsDate);

@@ -9,7 +9,7 @@ import { collationOf } from './collations';
 import { type DateTime, ZERO_DATE, formatDate, formatDateTime } from './dates';
 import { formatDouble, formatFloat } from './format-double';
 import { dateOfNumber, dateOfText, isInMonth, timeOfNumber, timeOfText } from './parse-temporal';
-import { type SqlType, isJson, isTemporal } from './sql-type';
+import { type SqlType, isJson, isTemporal, isString } from './sql-type';
 
 type NotNull = Exclude<Value, null>;
 
@@ -136,17 +136,30 @@ export function isValidDate(value: NotNull): boolean {
   return toDateParts(value) !== undefined && (isNumber(value) || !dateOfText(textToParse(value))!.hasRest);
 }
 
+const DATE_ONLY = /^\s*(\d+)[-/]\d+[-/]\d+\s*$/;
+
+/** The part of a value that is read as a time. Of a text with only a date, MySQL reads the first number. */
+export function timePart(value: NotNull, from: SqlType): NotNull {
+  return isString(from) ? (DATE_ONLY.exec(textToParse(value))?.[1] ?? value) : value;
+}
+
 /** Whether the whole value is a time in the range of `TIME`, or a date with a time. */
 export function isValidTime(value: NotNull): boolean {
   const text = isNumber(value) ? '' : textToParse(value);
   const parsed = isNumber(value) ? { value: timeOfNumber(toDecimal(value)), hasRest: false } : timeOfText(text);
-  const isDateOnly = /^\s*\d+[-/]\d+[-/]\d+\s*$/.test(text);
+  const isDateOnly = DATE_ONLY.test(text);
   return parsed?.value !== undefined && !parsed.hasRest && !isDateOnly && Math.abs(parsed.value) < TIME_MAX_US + 1e6;
 }
 
 /** MySQL adds the current date to a `TIME`. Conversions also run at the stores, which do not know that date. */
 export function rejectTimeAsDate(from: SqlType): void {
   if (from.kind === 'time') throw unsupported('a TIME where a date is expected: add a date to it');
+}
+
+/** MariaDB reads these types in several ways, depending on the other operand, and hardly ever as their number. */
+export function rejectYearOrBit({ declared }: SqlType): void {
+  if (declared?.name === 'year') throw unsupported('a YEAR where a date or a time is expected: use YEAR(date)');
+  if (declared?.name === 'bit') throw unsupported('a BIT where a date or a time is expected: add 0 to it');
 }
 
 /** @returns `null` if the value is no date */
@@ -210,12 +223,15 @@ export function convert(value: Value, from: SqlType, to: SqlType): Value {
       return toBinary(value, from);
     case 'date':
       rejectTimeAsDate(from);
+      rejectYearOrBit(from);
       return toDate(value);
     case 'datetime':
       rejectTimeAsDate(from);
+      rejectYearOrBit(from);
       return to.isForComparison ? formatDateTime(readDate(value) ?? ZERO_DATE, scale) : toDateTime(value, scale);
     case 'time':
-      return toTime(value, scale) ?? (to.isForComparison ? formatTime(0, scale) : null);
+      rejectYearOrBit(from);
+      return toTime(timePart(value, from), scale) ?? (to.isForComparison ? formatTime(0, scale) : null);
     case 'null':
       return null;
   }

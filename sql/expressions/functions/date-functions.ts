@@ -2,7 +2,16 @@ import { Decimal } from '#kit/sql/decimal';
 import { sqlError } from '#kit/sql/errors';
 import { TIME_MAX_US, formatTime, parseTime } from '#kit/sql/times';
 import type { Value } from '#kit/sql/value';
-import { formatClampedTime, textToParse, toDateParts, toDecimal, toInteger, toText, toTime } from '#sql/values/convert';
+import {
+  formatClampedTime,
+  textToParse,
+  timePart,
+  toDateParts,
+  toDecimal,
+  toInteger,
+  toText,
+  toTime,
+} from '#sql/values/convert';
 import {
   type DateTime,
   ZERO_DATE,
@@ -13,6 +22,7 @@ import {
   fromMilliseconds,
   toMilliseconds,
 } from '#sql/values/dates';
+import { timeOfText } from '#sql/values/parse-temporal';
 import { DATE, DATETIME, INTEGER, type SqlType, decimalType, isString } from '#sql/values/sql-type';
 
 import { asDate, cast } from '../cast';
@@ -75,18 +85,32 @@ const part = (digits: number, read: (date: DateTime) => number, allowsZero = fal
   ofDate(integerType(digits), (date) => BigInt(read(date)), allowsZero);
 
 /** The fields of a `TIME`, or of the time of day of a date. The hour can be greater than 23. */
-function timeOf(value: NotNull): (DateTime & { readonly isNegative: boolean }) | undefined {
-  const text = toTime(value, 6);
+function timeOf(text: string | null): (DateTime & { readonly isNegative: boolean }) | undefined {
   if (text === null) return undefined;
   const [hour, minute, second, microsecond] = text.match(/\d+/g)!.map(Number) as [number, number, number, number];
   return { ...ZERO_DATE, hour, minute, second, microsecond, isNegative: text[0] === '-' };
 }
 
 function partOfTime(field: keyof DateTime): SqlFunction {
-  return strict(['value'], INT, (value) => {
-    const time = timeOf(value);
+  const { count, call } = strict(['value'], INT, (value) => {
+    const time = timeOf(toTime(value, 6));
     return time === undefined ? null : BigInt(time[field]);
   });
+  return { count, call: (operands, ...rest) => call(operands.map(asTime), ...rest) };
+}
+
+function asTime(operand: Expression): Expression {
+  if (!isString(operand.type)) return operand;
+  return deriveExpression(operand.type, [operand], (row) => {
+    const value = operand.evaluate(row);
+    return value === null ? null : timePart(value, operand.type);
+  });
+}
+
+/** Like `toTime`, but a text can exceed the range of `TIME`. */
+function toDuration(value: NotNull): string | null {
+  const us = typeof value === 'string' ? timeOfText(value)?.value : undefined;
+  return us !== undefined && Number.isSafeInteger(us) ? formatTime(us, 6) : toTime(value, 6);
 }
 
 /** `EXTRACT`. For a compound unit, the digits of the fields are joined: `YEAR_MONTH` gives 202402. */
@@ -98,8 +122,10 @@ const extract: SqlFunction = {
     if (fields.length === 1 && !/DAY|HOUR|MINUTE|SECOND/.test(fields[0]!))
       return DATE_FUNCTIONS[fields[0]!]!.call([operand!], session, fields[0]!);
     return ofDates(fields.length > 1 && fields.includes('MICROSECOND') ? INTEGER : INT, [1, 1], (read, value) => {
-      const isTime = fields[0] !== 'YEAR' && (operand!.type.kind === 'time' || toDateParts(value!) === undefined);
-      const time = isTime ? timeOf(value!) : undefined;
+      // Colons can also separate the parts of a date, but here they mean a time.
+      const hasTimeForm = /^\s*-?\d+:\d+:\d+(\.\d*)?\s*$/.test(textToParse(value!));
+      const isTime = fields[0] !== 'YEAR' && (hasTimeForm || toDateParts(value!) === undefined);
+      const time = isTime ? timeOf(toDuration(value!)) : undefined;
       const date =
         time === undefined ? read(value!, true) : { ...time, day: Math.floor(time.hour / 24), hour: time.hour % 24 };
       if (date === null) return null;
@@ -350,7 +376,7 @@ export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
       return strict(['value', 'value'], { kind: 'time', scale }, (left, right) => {
         const us = microsecondsBetween(right, left);
         return us === undefined ? null : formatClampedTime(us, scale);
-      }).call(operands, session, name);
+      }).call(operands.map(asTime), session, name);
     },
   },
   CONVERT_TZ: inOtherZone,

@@ -86,7 +86,7 @@ const RULES: readonly Rule[] = [
     pair: [DATE, /^(DOUBLE|FLOAT|YEAR)/],
   },
   {
-    reason: 'Stated: a YEAR or a BIT is a number where a date or a time is expected.',
+    reason: 'Stated: a YEAR or a BIT is refused where a date or a time is expected.',
     uses: ['compare', 'cast'],
     pair: [/^(YEAR|BIT)/, /^=?(DATE|TIME)/],
   },
@@ -116,7 +116,7 @@ const RULES: readonly Rule[] = [
     pair: [/UNSIGNED|^BIT|^SET/, /^='?-\d{19}/],
   },
   {
-    reason: 'Stated: a text with only a date is the time 00:00:00.',
+    reason: 'Stated: a text with only a date is stored as the time 00:00:00.',
     uses: ['compare', 'cast', ...STORES],
     pair: [/^=?TIME\b/, /^='\d+-\d+-\d+'/],
   },
