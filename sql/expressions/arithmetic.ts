@@ -15,10 +15,11 @@ import {
   isUnsignedNumber,
 } from '#sql/values/sql-type';
 import type { Value } from '#kit/sql/value';
+import { digitsOf } from '#sql/values/common-type';
 
 import type { SessionContext } from './compile-context';
 import { type Expression, convertedTo, deriveExpression, toBoolean, valueIfConstant } from './expression';
-import { type ComputedDecimal, digitsOf, integerType, wholeDigitsOf } from './integer-types';
+import { type ComputedDecimal, integerType, wholeDigitsOf } from './integer-types';
 import { canWarn, checkedNumber, divisionByZero, isParsedAsNumber } from './warnings';
 
 /** How many more fractional digits a quotient has than its dividend. */

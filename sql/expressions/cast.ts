@@ -2,6 +2,7 @@
 import { Decimal, power } from '#kit/sql/decimal';
 import { sqlError, unsupported } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
+import { digitsOf } from '#sql/values/common-type';
 import { printBytes } from '#sql/values/character-sets';
 import { BINARY_COLLATION, collationField, collationNamed, collationOf } from '#sql/values/collations';
 import {
@@ -21,7 +22,7 @@ import { Coercibility, DATE, type SqlType, isJson, isString, isTemporal } from '
 
 import type { SessionContext } from './compile-context';
 import { type Expression, deriveExpression } from './expression';
-import { digitsOf, integerType } from './integer-types';
+import { integerType } from './integer-types';
 import { incorrectDate, validated } from './invalid-values';
 import { offsetAfter, textOfUnits, typeAsString } from './strings';
 import { canWarn, checkedNumber, isParsedAsNumber, truncated, warn } from './warnings';

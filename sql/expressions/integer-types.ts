@@ -2,8 +2,8 @@
  * MariaDB sends a computed integer as `INT` if its digits are known to fit, and otherwise as `BIGINT`. Clients notice
  * the difference, because some return a `BIGINT` as a string.
  */
-import type { ColumnTypeName } from '#kit/sql/column-type';
 import { Decimal } from '#kit/sql/decimal';
+import { digitsOf } from '#sql/values/common-type';
 import { toDecimal } from '#sql/values/convert';
 import { INTEGER, type SqlType, UNSIGNED } from '#sql/values/sql-type';
 
@@ -11,13 +11,6 @@ import { type Expression, valueIfConstant } from './expression';
 
 const INT_DIGITS_MAX = 9;
 const BIGINT_DIGITS = 19;
-const DIGITS: Readonly<Partial<Record<ColumnTypeName, number>>> = {
-  tinyint: 3,
-  smallint: 5,
-  mediumint: 8,
-  int: 10,
-  year: 4,
-};
 
 /** The types of computed integers, by their digits. The objects are shared, because each literal needs one. */
 const SIGNED_TYPES = typesOf(INTEGER);
@@ -33,13 +26,6 @@ function typesOf(type: SqlType): readonly SqlType[] {
 
 export function integerType(digits: number, isUnsigned = false): SqlType {
   return (isUnsigned ? UNSIGNED_TYPES[digits] : SIGNED_TYPES[digits]) ?? (isUnsigned ? UNSIGNED : INTEGER);
-}
-
-/** The most digits that a value of an integer type can have. For a computed one, `precision` has them. */
-export function digitsOf({ kind, declared }: SqlType): number {
-  if (kind !== 'integer' || declared === undefined) return Infinity;
-  if (declared.name === 'bit') return Math.ceil((declared.length ?? 1) * Math.log10(2));
-  return declared.precision ?? DIGITS[declared.name] ?? Infinity;
 }
 
 /** The type of a computed decimal. Its digits before the point decide whether `FLOOR` of it fits an integer. */

@@ -53,6 +53,21 @@ const INTEGERS: readonly ColumnTypeName[] = ['tinyint', 'smallint', 'mediumint',
 const TEXTS: readonly ColumnTypeName[] = ['tinytext', 'text', 'mediumtext', 'longtext'];
 const BLOBS: readonly ColumnTypeName[] = ['tinyblob', 'blob', 'mediumblob', 'longblob'];
 
+const DIGITS: Readonly<Partial<Record<ColumnTypeName, number>>> = {
+  tinyint: 3,
+  smallint: 5,
+  mediumint: 8,
+  int: 10,
+  year: 4,
+};
+
+/** The most digits that a value of an integer type can have. For a computed one, `precision` has them. */
+export function digitsOf({ kind, declared }: SqlType): number {
+  if (kind !== 'integer' || declared === undefined) return Infinity;
+  if (declared.name === 'bit') return Math.ceil((declared.length ?? 1) * Math.log10(2));
+  return declared.precision ?? DIGITS[declared.name] ?? Infinity;
+}
+
 /** The position in `INTEGERS` of the narrowest type that holds the values. */
 function rankOf(declared: ColumnType | undefined): number {
   const rank = declared === undefined ? -1 : INTEGERS.indexOf(declared.name === 'year' ? 'smallint' : declared.name);
@@ -73,7 +88,8 @@ function commonColumnType(types: readonly SqlType[], common: SqlType): ColumnTyp
   }
   if (common.kind === 'integer') {
     const name = INTEGERS[types.reduce((max, { declared }) => Math.max(max, rankOf(declared)), 0)]!;
-    return { name, ...(common.isUnsigned && { isUnsigned: true }) };
+    const precision = types.reduce((max, type) => Math.max(max, digitsOf(type)), 0);
+    return { name, ...(precision < Infinity && { precision }), ...(common.isUnsigned && { isUnsigned: true }) };
   }
   const fitsFloat = ({ declared }: SqlType): boolean =>
     declared?.name === 'float' || rankOf(declared) < INTEGERS.indexOf('int');

@@ -101,12 +101,13 @@ export function strict<const Names extends Kinds>(
 
 /**
  * Like `strict`, for a function of text or bytes. The arguments of the kind `string` get one common collation.
- * @param result `string`: the result has that collation, too
+ * @param result `string`: the result has that collation, too. `searched` is the same for a function that looks for one
+ *   argument in another, so their collations must not conflict
  * @param prepare runs once for each call in a statement
  */
 export function ofStrings<const Names extends Kinds>(
   kinds: Names,
-  result: SqlType | 'string',
+  result: SqlType | 'string' | 'searched',
   prepare: (form: StringForm, session: SessionContext) => Compute<Names>,
   count: SqlFunction['count'] = [kinds.length, kinds.length],
 ): SqlFunction {
@@ -116,7 +117,7 @@ export function ofStrings<const Names extends Kinds>(
       const strings = operands.filter((_, i) => kindAt(kinds, i) === 'string');
       const form = stringForm(strings, name.toLowerCase(), result !== 'string' && strings.length > 1);
       const compute = prepare(form, session);
-      if (result !== 'string') return strictCall(kinds, result, compute, operands, session, form);
+      if (typeof result !== 'string') return strictCall(kinds, result, compute, operands, session, form);
       const written: Compute<Names> = (...values) => {
         const text = compute(...values);
         return text === null ? null : form.write(text as string);

@@ -2,13 +2,14 @@
 import { Decimal, SCALE_MAX, power } from '#kit/sql/decimal';
 import { TIME_MAX_US, formatTime, parseTime } from '#kit/sql/times';
 import type { Value } from '#kit/sql/value';
+import { digitsOf } from '#sql/values/common-type';
 import { toDateParts, toDecimal, toDouble, toInteger } from '#sql/values/convert';
 import { formatDateTime } from '#sql/values/dates';
 import { DOUBLE, type SqlType, decimalType, isUnsignedNumber } from '#sql/values/sql-type';
 
 import { numericType, toIntegerArgument } from '../arithmetic';
 import { type Expression, deriveExpression, valueIfConstant } from '../expression';
-import { digitsOf, integerType, wholeDigitsOf } from '../integer-types';
+import { integerType, wholeDigitsOf } from '../integer-types';
 import { checkedNumber } from '../warnings';
 import type { SqlFunction } from './define-function';
 import { addInterval } from './intervals';

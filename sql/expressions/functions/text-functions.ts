@@ -84,7 +84,7 @@ function padding(isLeft: boolean): SqlFunction {
 function trimming(side: 'LEADING' | 'TRAILING' | 'BOTH', countMax: number): SqlFunction {
   return ofStrings(
     ['string', 'string'],
-    'string',
+    'searched',
     () =>
       (text, removed = ' ') => {
         if (removed === '') return text;
@@ -270,7 +270,7 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   RTRIM: trimming('TRAILING', 1),
   REPLACE: ofStrings(
     ['string', 'string', 'string'],
-    'string',
+    'searched',
     (_, session) => (text, from, to) => replaced(text, from, to, session),
   ),
   REVERSE: ofStrings(['string'], 'string', () => reversed),
@@ -299,7 +299,7 @@ export const TEXT_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
       (first, second) =>
         BigInt(Math.sign(collation.compare(first, second))),
   ),
-  SUBSTRING_INDEX: ofStrings(['string', 'string', 'count'], 'string', () => substringIndex),
+  SUBSTRING_INDEX: ofStrings(['string', 'string', 'count'], 'searched', () => substringIndex),
   FIND_IN_SET: ofStrings(['string', 'string'], INT, findInSet),
   FIELD: {
     count: [2, Infinity],
