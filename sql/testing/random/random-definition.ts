@@ -105,6 +105,8 @@ function check(schema: RandomSchema, table: RandomTable): Clause {
   const name = schema.newName('k');
   const condition = new RandomExpressions(schema.random, [ID, ...table.columns], []).safeCondition();
   const alternative = table.hasCounter ? `${schema.random.of(table.columns).name} IS NOT NULL` : 'id < 9';
+  const words = `${alternative} ${condition}`.split(/\W/);
+  for (const column of table.columns) column.isInCheck ||= words.includes(column.name);
   return {
     sql: `CONSTRAINT ${name} CHECK (${alternative} OR ${condition})`,
     apply: () => table.constraints.push(`CONSTRAINT ${name}`),
@@ -157,10 +159,12 @@ function changeColumn(schema: RandomSchema, table: RandomTable): Clause {
   const type = random.of([old.type, randomType(random, old.type.kind), randomType(random)]);
   if (isAvoided('alter', { sql: old.name, type }, { sql: old.name, type: old.type }))
     return changeColumn(schema, table);
+  // MariaDB stores the check `c = '100'` of a BIGINT as `c = 100`, which means something else for a text.
+  if (old.isInCheck && old.type.sql.startsWith('BIGINT') && type.kind !== 'integer') return addColumn(schema, table);
   // Stated: a key on a TEXT or a BLOB needs a prefix, as in MySQL. MariaDB adds one.
   if (old.isInKey && isLong(type) && !isLong(old.type)) return changeColumn(schema, table);
   // MariaDB cannot rename a column of a foreign key while its algorithm copies the table.
-  const keepsName = !random.once(3) || (old.isInKey && hasForeignKey(table));
+  const keepsName = !random.once(3) || (old.isInKey && hasForeignKey(table)) || !canRename(old);
   const column = { ...old, ...newColumn(schema, type), ...(keepsName && { name: old.name }) };
   // Stated: a column with a NULL cannot become NOT NULL. In a TIMESTAMP, MariaDB stores the current time instead.
   if (type.sql.startsWith('TIMESTAMP') && old.isNullable && !column.isNullable) return changeColumn(schema, table);
@@ -169,8 +173,15 @@ function changeColumn(schema: RandomSchema, table: RandomTable): Clause {
   return { sql: `${start} ${definitionOf(schema, column)}${positionIn(schema)}`, apply };
 }
 
-function renameColumn(schema: RandomSchema, { columns }: RandomTable): Clause {
+/** Depending on the queries before it, MariaDB fails with error 1054 when it renames a column of a check. */
+function canRename({ isInCheck }: RandomColumn): boolean {
+  return isInCheck !== true;
+}
+
+function renameColumn(schema: RandomSchema, table: RandomTable): Clause {
+  const { columns } = table;
   const old = schema.random.of(columns);
+  if (!canRename(old)) return addColumn(schema, table);
   const name = schema.newName('c');
   return {
     sql: `RENAME COLUMN ${old.name} TO ${name}`,

@@ -9,6 +9,7 @@ import {
   KINDS,
   type Kind,
   NUMBERS,
+  SIMILAR_TEXTS,
   anyLiteral,
   ordinaryLiteral,
   randomKind,
@@ -164,6 +165,7 @@ export class RandomExpressions {
     const simple = [
       () => `${this.number(depth)} ${random.of(OPERATORS)} ${this.number(depth)}`,
       () => `${this.text(depth)} ${random.of(OPERATORS)} ${this.text(depth)}`,
+      () => `${this.simple(['text'])} ${random.of(OPERATORS)} ${random.of(SIMILAR_TEXTS)}`,
       () => this.safeCondition(),
       () =>
         `${this.simple(['text'])} ${random.of(['', 'NOT '])}LIKE ` +

@@ -21,7 +21,9 @@ function union({ random, tables }: RandomSchema): string {
 function select({ random, tables, views }: RandomSchema): string {
   const count = random.of([1, 1, 1, 1, 2, 2, 2, 3, 3, 4]);
   const mistake = count === 1 ? undefined : randomMistake(random);
-  const join = new RandomJoins(random, [...tables, ...views], { mistake, mustNotFail: false }).list(count);
+  // A view can have become invalid, which would be a second error.
+  const sources = mistake === undefined ? [...tables, ...views] : tables;
+  const join = new RandomJoins(random, sources, { mistake, mustNotFail: false }).list(count);
   if (mistake === 'clause') return withAnyName(random, join);
   if (mistake !== undefined) return `SELECT ${stars(random, join)} FROM ${join.sql}`;
   const expressions = new RandomExpressions(random, namesIn(join), tables);

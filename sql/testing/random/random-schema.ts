@@ -7,6 +7,8 @@ export interface RandomColumn {
   readonly isNullable: boolean;
   /** Whether a key may have the column. */
   isInKey?: boolean;
+  /** Whether a check may use the column. */
+  isInCheck?: boolean;
 }
 
 /** What the generator knows of a table or a view. */

@@ -77,6 +77,9 @@ const BOUNDARY: Readonly<Record<Kind, readonly string[]>> = {
   json: items(`'{"a": {"b": [1.50, "é"]}}'|'{a}'|'[1'|'true'`),
 };
 
+/** Texts that differ only in case, accents or trailing spaces. The default collation ignores the first two. */
+export const SIMILAR_TEXTS = items("'a'|'A'|'á'|'Ä'|'a '|'Á '|'e'|'é'|'É'|'é '|'ß'|'SS'|'zoé'|'Zoe'");
+
 export function randomType(random: Random, kind = randomKind(random)): RandomType {
   const hasCollation = (kind === 'text' || kind === 'enum' || kind === 'set') && random.once(2);
   return { kind, sql: `${random.of(TYPES[kind])}${hasCollation ? ` COLLATE ${random.of(COLLATIONS)}` : ''}` };

@@ -10,7 +10,7 @@ import {
   type RandomTable,
   hasForeignKey,
 } from './random-schema';
-import { anyLiteral, ordinaryLiteral, randomKind } from './random-values';
+import { SIMILAR_TEXTS, anyLiteral, ordinaryLiteral, randomKind } from './random-values';
 
 /** Ids are drawn from a small range, so that rows often collide. */
 const IDS = 16;
@@ -43,6 +43,7 @@ function valueFor(random: Random, { name, type, isNullable }: RandomColumn, rari
   if (random.once(isNullable ? 7 : 40)) return 'NULL';
   // In MariaDB, an ENUM NOT NULL has its first member as a default in INSERT, but has no default in UPDATE.
   if (type.kind !== 'enum' && random.once(30)) return 'DEFAULT';
+  if (type.kind === 'text' && !type.sql.includes('ascii') && random.once(3)) return random.of(SIMILAR_TEXTS);
   if (!random.once(rarity)) return ordinaryLiteral(random, type.kind);
   const sql = anyLiteral(random, random.once(2) ? type.kind : randomKind(random));
   return isAvoided('store', { sql: name, type }, { sql }) ? ordinaryLiteral(random, type.kind) : sql;
