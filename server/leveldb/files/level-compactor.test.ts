@@ -11,6 +11,7 @@ import { bytesOf } from '#kit/bytes';
 import { NO_SYNC } from '#kit/engines/conformance/engine-helpers';
 
 import { LevelEngine } from '../level-engine';
+import { LevelCompactor } from './level-compactor';
 
 const MIB = 1024 * 1024;
 const VALUE = randomBytes(MIB / 4);
@@ -101,4 +102,30 @@ test('a few deletes do not rewrite the many keys between them', async () => {
   while (approximateSize.mock.calls.length === 0) await sleep(10);
   await sleep(100);
   expect([approximateSize.mock.calls.length, compactRange.mock.calls.length]).toEqual([1, 0]);
+});
+
+test('a truncated Raft log is compacted only when its appends have ended', async () => {
+  const pauses: (() => void)[] = [];
+  const pause = (): Promise<void> => new Promise((resolve) => pauses.push(resolve));
+  const stepped = jest.spyOn(LevelCompactor.prototype as unknown as { pause: typeof pause }, 'pause');
+  stepped.mockImplementation(pause);
+  const compactRange = jest.spyOn(ClassicLevel.prototype, 'compactRange');
+  await open(10);
+  const entry = (index: number) => ({ cf: 'raft', key: bytesOf(`entry ${index}`) });
+  const append = (index: number) => engine.write([{ type: 'put', ...entry(index), value: VALUE }], NO_SYNC);
+  const indexes = [1, 2, 3, 4, 5, 6];
+  for (const index of indexes) await append(index);
+  await engine.write(
+    indexes.map((index) => ({ type: 'delete', ...entry(index) })),
+    NO_SYNC,
+  );
+  for (const index of [7, 8]) {
+    await append(index);
+    pauses.pop()!();
+    while (pauses.length === 0) await sleep(1);
+  }
+  expect(compactRange).not.toHaveBeenCalled();
+  stepped.mockRestore();
+  pauses.pop()!();
+  while (compactRange.mock.calls.length === 0) await sleep(1);
 });

@@ -25,6 +25,13 @@ const GARBAGE_BYTES_MIN = MIB / 2;
 /** While deletes continue, a compaction waits for this much garbage. */
 const BUSY_GARBAGE_BYTES_MIN = 64 * MIB;
 
+/**
+ * Every lock and every entry of a Raft log is deleted soon, but in bursts. So the deletes of these column families
+ * have not paused while their puts continue. A compaction after each burst would rewrite the newest tables of all
+ * column families, and so cost a large load more than its own writes.
+ */
+const SHORT_LIVED_FAMILIES = ['lock', 'raft'];
+
 /** A compaction rewrites at most this many bytes per byte of garbage, and one piece more. */
 const COST_FACTOR_MAX = 8;
 
@@ -47,6 +54,8 @@ export class LevelCompactor {
   /** The garbage whose compaction has begun. */
   private compacting: [string, Garbage] | undefined;
   private isSaved = false;
+  /** The bytes that were put into each short-lived column family since the last pause began. */
+  private readonly putBytes = new Map<string, number>();
 
   /**
    * @param delayMs how long deletes must pause before a small amount of garbage is compacted
@@ -67,6 +76,11 @@ export class LevelCompactor {
 
   /** Call it before a batch is written. */
   count(batch: WriteBatch): void {
+    for (const operation of batch) {
+      if (operation.type !== 'put' || !SHORT_LIVED_FAMILIES.includes(operation.cf)) continue;
+      const { cf, key, value } = operation;
+      this.putBytes.set(cf, (this.putBytes.get(cf) ?? 0) + key.length + value.length);
+    }
     if (this.estimate.count(batch)) this.start();
   }
 
@@ -90,6 +104,7 @@ export class LevelCompactor {
     while (this.hasNewGarbage) {
       this.hasNewGarbage = false;
       const before = new Map([...families].map(([cf, { bytes }]) => [cf, bytes]));
+      this.putBytes.clear();
       await this.pause(this.delayMs);
       this.estimate.forgetSamples();
       await this.save();
@@ -100,7 +115,9 @@ export class LevelCompactor {
   private async isDue(cf: string, bytesBefore: number): Promise<boolean> {
     const garbage = this.estimate.families.get(cf);
     if (garbage === undefined) return false;
-    const isBusy = garbage.bytes - bytesBefore >= GARBAGE_BYTES_MIN / 8;
+    const isBusy = garbage.bytes - bytesBefore + (this.putBytes.get(cf) ?? 0) >= GARBAGE_BYTES_MIN / 8;
+    // The puts may end without another delete, so look again after the next pause.
+    this.hasNewGarbage ||= isBusy;
     if (garbage.bytes < (isBusy ? BUSY_GARBAGE_BYTES_MIN : GARBAGE_BYTES_MIN)) return false;
     return (
       (await this.database.approximateSize(...rangeOf(cf, garbage))) <= garbage.bytes * COST_FACTOR_MAX + PIECE_BYTES
