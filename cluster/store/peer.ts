@@ -83,7 +83,10 @@ export interface PeerEnvironment {
   readonly random: (bound: number) => number;
   readonly observer: StoreObserver;
   /** Default: `DEFAULT_PEER_POLICY`. */
-  readonly policies?: { readonly peers: PeerPolicy };
+  readonly policies?: {
+    readonly peers: PeerPolicy;
+    readonly sizes?: { count(peer: Peer, command: RaftCmdRequest): number };
+  };
   /** Only needed if regions can change. */
   readonly regions?: PeerHost;
 }
@@ -268,10 +271,11 @@ export class Peer implements RegionPeer, ChangingPeer {
    * counted and announced to the subscribers.
    */
   checkApply(command: RaftCmdRequest): RegionError | undefined {
-    const { changesRegions } = this.#environment.config;
+    const { config, policies } = this.#environment;
+    const { changesRegions } = config;
     const refused = changesRegions ? checkChanging(this.region, command) : undefined;
     if (refused !== undefined) return refused;
-    if (changesRegions) this.bytesWritten += countBytes(command);
+    if (changesRegions) this.bytesWritten += policies?.sizes?.count(this, command) ?? countBytes(command);
     this.keysDeleted += countDeletes(command);
     this.#writes.accept(command, this.raft.inspect().log.applied);
     return undefined;

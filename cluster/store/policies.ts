@@ -76,6 +76,8 @@ export interface Logs {
 
 /** Decides when and how the size of a region is measured. */
 export interface RegionSizes {
+  /** Called for each applied command. Returns what it adds to `Peer.bytesWritten`. Default: all that it puts. */
+  count(peer: Peer, command: RaftCmdRequest): number;
   /** Asked for each leader at each check. Default: after writes of an eighth of the maximum size. */
   isDue(peer: Peer): boolean;
   /** Resolves with `undefined` if the measurement was abandoned. Default: `regionSize`, at once. */

@@ -1,7 +1,8 @@
+import { RAW_KEYS_END } from '#cluster/keys/key-ranges';
 import { headerOf } from '#cluster/store/testing/driven-cluster';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
 import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
-import { bytesOf } from '#kit/bytes';
+import { bytesOf, concatBytes } from '#kit/bytes';
 import { writeCommand } from '#kit/store/command';
 
 import { EstimatedSizes } from './estimated-sizes';
@@ -44,6 +45,18 @@ test('the reported size of a region shrinks after overwrites and after deletes',
   );
   await reports(10);
   expect(cluster.leader(7)!.approximateSize).toBe(10);
+});
+
+test('a load by transactions needs no measurement, and its locks are not in the reported size', async () => {
+  const cluster = await SteppedStores.started(3, { profile: 'production', splitCheckTicks: 2, reportTicks: 2 });
+  await cluster.elect(1);
+  for (let i = 0; i < 20; i++) await cluster.tick();
+  const key = concatBytes(RAW_KEYS_END, bytesOf('k'));
+  const value = new Uint8Array(100_000 - key.length);
+  const batch = ['lock', 'default'].map((cf) => ({ type: 'put', cf, key, value }) as const);
+  await cluster.execute(7, (region) => writeCommand(headerOf(region), batch));
+  for (let i = 0; i < 20; i++) await cluster.tick();
+  expect(cluster.leader(7)).toMatchObject({ approximateSize: 0, bytesWritten: 100_000 });
 });
 
 test('a real store measures one region at a time, and none that it has stopped leading meanwhile', async () => {

@@ -6,6 +6,7 @@ import { Unavailable } from '#kit/unavailable';
 import type { Region } from '#kit/wire/meta';
 import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
+import { countBytes } from '#cluster/store/applied-writes';
 import type { Peer } from '#cluster/store/peer';
 import type { RegionSizes, StorePolicies } from '#cluster/store/policies';
 import { type MeasuredRegion, type RegionSize, regionSize } from './region-size';
@@ -67,6 +68,7 @@ export class SplitChecker {
  */
 export function exactSizes(engine: Engine, maxBytes: number): RegionSizes {
   return {
+    count: (_peer, command) => countBytes(command),
     isDue: ({ bytesWritten }) => bytesWritten >= maxBytes / 8,
     measure: (peer) => scanRegion(engine, peer, regionSize),
   };
