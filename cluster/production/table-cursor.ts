@@ -1,6 +1,10 @@
+import { cover } from '#cluster/coverage';
+import type { VersionsRange } from '#cluster/transactions/bounded-scan';
 import { EMPTY_BYTES, copyBytes } from '#kit/bytes';
-import type { IteratorRange, KeyValue } from '#kit/engine';
+import { UINT64_BYTES, encodeUint64Descending } from '#kit/codec/uint64';
+import type { KeyValue } from '#kit/engine';
 import type { BackendCursor, MaybePromise } from '#kit/engines/engine-backend';
+import { WriteKind } from '#kit/mvcc/write';
 
 import { type TablePage, isBefore } from './table-page';
 import type { TableReader } from './table-reader';
@@ -17,12 +21,15 @@ export class TableCursor implements BackendCursor {
   private returned = 0;
   /** The number of entries of `rest` before `index`. It is below `returned` after the cursor has lost its page. */
   private passed = 0;
+  /** `VersionsRange.readAt`, as it is encoded at the end of a record's key. */
+  private readonly readAt: Uint8Array | undefined;
 
   constructor(
     private readonly reader: TableReader,
-    { start, end, isDescending = false }: IteratorRange,
+    { start, end, isDescending = false, readAt }: VersionsRange,
   ) {
     this.isDescending = isDescending;
+    this.readAt = readAt === undefined || isDescending ? undefined : encodeUint64Descending(readAt);
     this.rest = { start: start === undefined ? EMPTY_BYTES : copyBytes(start), end: end && copyBytes(end) };
   }
 
@@ -39,7 +46,9 @@ export class TableCursor implements BackendCursor {
         this.index += isDescending ? -1 : 1;
         if (this.passed++ < this.returned) continue;
         this.returned++;
-        return page.entryAt(index);
+        const entry = page.entryAt(index);
+        if (this.readAt !== undefined) this.skipOlderRecords(page, entry, this.readAt);
+        return entry;
       } else if (!this.leave(page)) return undefined;
     }
     return undefined;
@@ -47,6 +56,29 @@ export class TableCursor implements BackendCursor {
 
   /** Nothing stays open between two calls. */
   close(): void {}
+
+  /**
+   * Seeks the next user key if `record` is the version that the reader sees. Otherwise each update of a key would make
+   * all scans slower, until the garbage collection. `VersionsRange` says why this is safe.
+   */
+  private skipOlderRecords(page: TablePage, record: KeyValue, readAt: Uint8Array): void {
+    this.reader.forecast.records++;
+    const userKeyBytes = record.key.length - UINT64_BYTES;
+    const isFollowedByOtherKey = this.index < page.count && !page.hasPrefixAt(this.index, record.key, userKeyBytes);
+    if (isFollowedByOtherKey || !isVisibleVersion(record, readAt)) return;
+    cover('a scan skipped the old versions of a key');
+
+    // The timestamps are inverted, so this key follows that of the timestamp 0.
+    const start = new Uint8Array(record.key.length + 1);
+    start.set(record.key);
+    this.rest.start = start.fill(0xff, userKeyBytes, record.key.length);
+    this.returned = this.passed = 0;
+    const next = page.search(start);
+    page.reads += next - this.index;
+    this.reader.forecast.oldRecords += next - this.index;
+    this.index = next;
+    if (!isBefore(start, page.end)) this.page = undefined;
+  }
 
   private enter(page: TablePage): void {
     const { start, end } = this.rest;
@@ -70,4 +102,12 @@ export class TableCursor implements BackendCursor {
     const { start, end } = this.rest;
     return this.isDescending ? page.compareAt(index, start) >= 0 : end === undefined || page.compareAt(index, end) < 0;
   }
+}
+
+/** Whether a record is a put or a delete that was committed at or before the encoded timestamp. */
+function isVisibleVersion({ key, value }: KeyValue, readAt: Uint8Array): boolean {
+  const at = key.length - UINT64_BYTES;
+  if (at <= 0 || (value[0] !== WriteKind.Put && value[0] !== WriteKind.Delete)) return false;
+  for (let i = 0; i < UINT64_BYTES; i++) if (key[at + i] !== readAt[i]) return key[at + i]! > readAt[i]!;
+  return true;
 }

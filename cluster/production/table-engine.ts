@@ -5,7 +5,7 @@ import { TypeKVError } from '#kit/errors';
 
 import { MemoryTable } from './memory-table';
 import { TableCursor } from './table-cursor';
-import { TableReader, type TableState } from './table-reader';
+import { type Forecast, TableReader, type TableState } from './table-reader';
 
 /** The default capacity of the table. */
 const TABLE_BYTES = 48 * 1024 * 1024;
@@ -121,6 +121,7 @@ function watchFailures(snapshot: EngineSnapshot, failed: () => void): EngineSnap
 
 class TableView implements BackendView {
   private readonly readers: Record<string, TableReader | undefined> = {};
+  private readonly forecast: Forecast = { entries: 0, records: 0, oldRecords: 0 };
 
   constructor(private readonly epoch: Epoch) {
     epoch.retain();
@@ -132,6 +133,7 @@ class TableView implements BackendView {
   }
 
   cursor(cf: string, range: IteratorRange): BackendCursor {
+    this.forecast.entries = range.expected ?? this.forecast.entries;
     const reader = this.readerOf(cf);
     return reader === undefined ? this.epoch.disk().iterator(cf, range) : new TableCursor(reader, range);
   }
@@ -142,6 +144,6 @@ class TableView implements BackendView {
 
   private readerOf(cf: string): TableReader | undefined {
     const family = this.epoch.table.familyOf(cf);
-    return family && (this.readers[cf] ??= new TableReader(this.epoch, cf, family));
+    return family && (this.readers[cf] ??= new TableReader(this.epoch, cf, family, this.forecast));
   }
 }

@@ -91,6 +91,15 @@ export class TablePage implements Span {
     return length - key.length;
   }
 
+  /** Whether the key of an entry begins with the first `length` bytes of `key`. */
+  hasPrefixAt(index: number, key: Uint8Array, length: number): boolean {
+    const offset = this.slots[SLOT * index]!;
+    if (this.slots[SLOT * index + 1]! - offset < length) return false;
+    // Neighbours differ near their end.
+    for (let i = length - 1; i >= 0; i--) if (this.buffer[offset + i] !== key[i]) return false;
+    return true;
+  }
+
   /** A copy of the key's value. */
   get(key: Uint8Array): Uint8Array | undefined {
     const index = this.search(key);

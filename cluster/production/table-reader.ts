@@ -14,6 +14,9 @@ const KEY_ENTRIES = 4;
 const VALUE_ENTRIES = 32;
 const SCAN_ENTRIES = 128;
 
+/** The entries of a page for the table, if most of them are old versions. A smaller one would have only a few keys. */
+const OLD_VERSIONS_ENTRIES = 512;
+
 /** A snapshot that uses what it has loaded gets twice as many entries the next time, up to these limits. */
 const LOAD_ENTRIES_MAX = 1_024;
 const LOAD_BYTES_MAX = 256 * 1024;
@@ -32,11 +35,26 @@ export interface TableState {
   disk(): EngineSnapshot;
 }
 
+/**
+ * What is known about the scan of a snapshot. The readers of all column families share it, because a scan gets one value
+ * for each record. It only changes how much is loaded, never what a read returns.
+ */
+export interface Forecast {
+  /** How many entries the scan has announced; 0 if unknown. */
+  entries: number;
+  /** The number of records that it has read. */
+  records: number;
+  /** The number of old records that it has skipped. Their values lie between those that it needs. */
+  oldRecords: number;
+}
+
 /** Finds the pages of one column family for one snapshot: in the table if it can, otherwise on the disk. */
 export class TableReader {
   /** The page that this reader has loaded last. It serves as read-ahead, also if the table has not taken it. */
   private loaded: TablePage | undefined;
   private loadEntries = 0;
+  /** The entries of all loads so far. */
+  private loadedEntries = 0;
   private lastMissed = EMPTY_BYTES;
   private ascendingMisses = 0;
 
@@ -44,6 +62,7 @@ export class TableReader {
     private readonly state: TableState,
     private readonly cf: string,
     private readonly family: PageList,
+    readonly forecast: Forecast,
   ) {}
 
   /** Whether the range of a page or gap is still as the snapshot sees it. */
@@ -56,15 +75,18 @@ export class TableReader {
     if (page !== undefined) return page.get(key);
     const period = this.state.table.isFull ? MISSES_PER_LOAD_WHEN_FULL : MISSES_PER_LOAD;
     const isSampled = ++this.family.missedGets % period === 0;
-    if (!isSampled && !this.wasLastPageWellUsed && !this.isScanning(key)) return this.state.disk().get(this.cf, key);
+    const beginsScan = this.beginsScan(key);
+    const isAdmitted = isSampled || (beginsScan && this.state.table.admits());
+    const readsAhead = this.wasLastPageWellUsed || (beginsScan && !this.hasManyOldValues);
+    if (!isAdmitted && !readsAhead) return this.state.disk().get(this.cf, key);
     const start = copyBytes(key);
-    return this.load({ start, end: nextUserKey(start) }, false, isSampled).then((loaded) =>
+    return this.load({ start, end: nextUserKey(start) }, false, isAdmitted).then((loaded) =>
       this.isUnchanged(loaded) ? loaded.get(start) : this.state.disk().get(this.cf, start),
     );
   }
 
   /** Counts a missed get. Returns true once for a run of them in ascending order, as a scan of transactions has. */
-  private isScanning(key: Uint8Array): boolean {
+  private beginsScan(key: Uint8Array): boolean {
     this.ascendingMisses = compareBytes(this.lastMissed, key) < 0 ? this.ascendingMisses + 1 : 0;
     this.lastMissed = copyBytes(key);
     return this.ascendingMisses === MISSES_OF_A_SCAN;
@@ -86,6 +108,11 @@ export class TableReader {
     return page;
   }
 
+  /** Then a read-ahead costs more than the gets that it saves, unless the table keeps its page. */
+  private get hasManyOldValues(): boolean {
+    return this.forecast.oldRecords > 2 * this.forecast.records;
+  }
+
   private get wasLastPageWellUsed(): boolean {
     return this.loaded !== undefined && this.loaded.reads >= Math.max(KEY_ENTRIES, this.loaded.count / 2);
   }
@@ -95,12 +122,11 @@ export class TableReader {
     const { family, state } = this;
     const missed = family.pages[family.find(span, isDescending)]!;
     const canFill = isAdmitted && missed.isGap && this.isUnchanged(missed);
-    const entriesMin = this.cf === 'default' ? VALUE_ENTRIES : isOfOneKey(span) ? KEY_ENTRIES : SCAN_ENTRIES;
-    const grown = this.wasLastPageWellUsed ? 2 * this.loaded!.count : 0;
-    this.loadEntries = Math.min(LOAD_ENTRIES_MAX, Math.max(entriesMin, grown));
+    const isScan = !isOfOneKey(span) || this.ascendingMisses >= MISSES_OF_A_SCAN;
+    this.loadEntries = Math.min(LOAD_ENTRIES_MAX, this.entriesToLoad(span, isScan, canFill));
     // Beyond the span, the disk may have to skip many deleted entries. That pays only for a page of the table, which
     // must end with its gap, and for a request that reads one key after the other.
-    const readsAhead = this.loaded !== undefined && isOfOneKey(span);
+    const readsAhead = (this.loaded !== undefined || isScan) && isOfOneKey(span);
     const { start, end } = canFill ? missed : readsAhead ? ALL_KEYS : span;
     const exact = isDescending ? { start, end: span.end } : { start: span.start, end };
     const isWidened = canFill && !isDescending && this.cf === 'write';
@@ -109,7 +135,17 @@ export class TableReader {
     // A long scan must not displace what other requests read often.
     const isLongScan = this.loadEntries === LOAD_ENTRIES_MAX || page.liveBytes >= LOAD_BYTES_MAX;
     if (canFill && (!isLongScan || state.table.hasRoomFor(page))) state.table.fill(family, page, state.version);
+    this.loadedEntries += page.count;
     return (this.loaded = page);
+  }
+
+  private entriesToLoad(span: Span, isScan: boolean, canFill: boolean): number {
+    const entriesMin = this.cf === 'default' ? VALUE_ENTRIES : isOfOneKey(span) ? KEY_ENTRIES : SCAN_ENTRIES;
+    if (isScan && canFill && this.hasManyOldValues) return OLD_VERSIONS_ENTRIES;
+    // A page that the table does not take ends with its request. Growing loads would read twice what a scan needs.
+    const announced = isScan && !canFill ? this.forecast.entries - this.loadedEntries : 0;
+    const grown = this.wasLastPageWellUsed ? 2 * this.loaded!.count : 0;
+    return Math.max(entriesMin, announced > 0 ? announced : grown);
   }
 
   /** Reads the first entries of a span from the disk. The page ends where the reading has stopped. */

@@ -16,6 +16,19 @@ const RECORDS_MAX = 4_096;
 /** A value counts as one record for each of this many bytes, so a scan also stops after about 4 MiB. */
 const BYTES_PER_RECORD = 1_024;
 
+/** A range of the column family `write`, with a hint that an engine may ignore. */
+export interface VersionsRange extends IteratorRange {
+  /**
+   * The timestamp of the reader. After a put or a delete that was committed at or before it, an ascending iterator may
+   * leave out the older records of the same user key.
+   *
+   * Why this is safe: that record hides the older ones from the reader, and the garbage collection deletes them for the
+   * same reason. Newer records, rollbacks and records of locks hide nothing. Each key keeps at least one record, so the
+   * budget still bounds the work.
+   */
+  readonly readAt?: bigint;
+}
+
 /**
  * Runs `kvScan` with a start key that is not longer than a key can be. The page after a key of the maximum length
  * starts with one more byte, so this function moves such a start to the next possible key.
@@ -39,7 +52,7 @@ export function boundedScan(
   request: ScanRequest,
   budget = new ScanBudget(request.startKey),
 ): Promise<ScanResponse> {
-  const metered = withReaders(store, (reader) => budget.meter(reader));
+  const metered = withReaders(store, (reader) => budget.meter(reader, request));
   return plainScan(metered, request).then((response) => {
     const { resumeKey } = budget;
     if (resumeKey === undefined) return response;
@@ -71,10 +84,12 @@ export class ScanBudget {
     return RECORDS_MAX - this.left;
   }
 
-  meter(reader: StorageReader): EngineSnapshot {
+  /** The reader also tells the engine what the scan needs: how many keys, and at which timestamp. */
+  meter(reader: StorageReader, { version, limit }: ScanRequest): EngineSnapshot {
+    const hints: VersionsRange = { readAt: version, expected: limit };
     return {
       get: (cf, key) => reader.get(cf, key).then(this.countValue),
-      iterator: (cf, range) => this.iterator(reader, cf, range),
+      iterator: (cf, range) => this.iterator(reader, cf, cf === 'write' ? { ...hints, ...range } : range),
       close: () => reader.close(),
     };
   }

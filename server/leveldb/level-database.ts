@@ -17,8 +17,11 @@ export interface LevelEntries {
   nextv(size: number): Promise<LevelEntry[]>;
 }
 
-/** Options for `getSync`. LevelDB's block cache stays empty, so that `LevelLog` can measure the memtable. */
-export const UNCACHED = { fillCache: false } as const;
+/**
+ * Options for `getSync`. LevelDB's block cache stays empty, so that `LevelLog` can measure the memtable. Without the
+ * encodings, abstract-level would copy the options for each get, which takes as long as the get.
+ */
+export const UNCACHED = { fillCache: false, keyEncoding: 'view', valueEncoding: 'view' } as const;
 
 /** A fetch reads about this many bytes at most, unless its entries are larger. */
 export const FETCH_BYTES = 256 * 1024;

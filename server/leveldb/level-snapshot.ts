@@ -27,20 +27,23 @@ export type { LevelEntries, LevelEntry, LevelRange } from './level-database';
 export class LevelSnapshot {
   private pinned: PinnedIterators | undefined;
   private isClosed = false;
+  private readonly getOptions: typeof UNCACHED & { readonly snapshot: NativeSnapshot };
 
   /** @param isUnchanged whether a key certainly has the same value in the database as in the snapshot */
   constructor(
     private readonly database: Database,
     private readonly native: NativeSnapshot = database.snapshot(),
     private readonly isUnchanged: (key: Uint8Array) => boolean = () => false,
-  ) {}
+  ) {
+    this.getOptions = { snapshot: native, ...UNCACHED };
+  }
 
   /**
    * Reads synchronously if it can, because a round trip to LevelDB's threads takes much longer than a read from memory.
    * Unlike the seek of an iterator, LevelDB's get never steps over the tombstones of other keys.
    */
   get(key: Uint8Array): MaybePromise<Uint8Array | undefined> {
-    if (this.pinned === undefined) return this.database.getSync(key, { ...UNCACHED, snapshot: this.native });
+    if (this.pinned === undefined) return this.database.getSync(key, this.getOptions);
     return this.isUnchanged(key) ? this.database.getSync(key, UNCACHED) : this.pinned.get(key);
   }
 
