@@ -15,7 +15,6 @@ async function start(): Promise<TestSession> {
 }
 
 test.each([
-  ['too many keys', `INSERT INTO t VALUES ${rows(0, 12_000)}`],
   ['too large a row', "INSERT INTO t VALUES ('c', NULL), ('d', REPEAT('x', 16777216))"],
   ['too large an update', "UPDATE t SET large = REPEAT('x', 16777216)"],
 ])('a statement with %s fails, and its transaction continues', async (_, sql) => {
@@ -28,11 +27,12 @@ test.each([
   expect(await session.run('SELECT COUNT(*) + COUNT(large) FROM t')).toBe('2');
 });
 
-test('a locking read beyond the limit fails, and gives its room back', async () => {
+test('an insert or a locking read beyond the limit of keys fails, and gives its room back', async () => {
   const session = await start();
   await session.run(`INSERT INTO t VALUES ${rows(0, 200)}`);
   await session.run('BEGIN');
   await session.run(`INSERT INTO t VALUES ${rows(200, 11_500)}`);
+  await expect(session.run(`INSERT INTO t VALUES ${rows(12_000, 200)}`)).rejects.toThrow('Too large');
   await expect(session.run('SELECT COUNT(*) FROM t FOR UPDATE')).rejects.toThrow('Too large');
   expect(await session.run(`INSERT INTO t VALUES ${rows(12_000, 10)}`)).toBe('10');
 });
