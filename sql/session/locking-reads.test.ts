@@ -10,7 +10,7 @@ const SETUP = [
 ];
 
 /** @returns how each of the two commits ends */
-async function race(one: readonly string[], two: readonly string[], atOnce = false): Promise<(string | undefined)[]> {
+async function race(one: readonly string[], two: readonly string[], atOnce = false): Promise<string[]> {
   const { first, second, pass } = await twoServers();
   const sessions = [first.connect(), second.connect()] as const;
   await sessions[0].run(...SETUP);
@@ -21,7 +21,7 @@ async function race(one: readonly string[], two: readonly string[], atOnce = fal
   if (!atOnce) await pass(1_000);
   commits.push(sessions[1].start('COMMIT'));
   await pass(1_000);
-  return commits.map(({ outcome }) => (outcome?.startsWith('error') === false ? 'committed' : outcome));
+  return commits.map(({ outcome }) => (outcome?.startsWith('error') === false ? 'committed' : (outcome ?? 'waits')));
 }
 
 const insert = (id: number, slot = id): string => `INSERT INTO b VALUES (${id}, ${id}, ${slot}, 0)`;
