@@ -54,7 +54,7 @@ beforeEach(async () => {
   const port = await server.start({ host: '127.0.0.1', port: 0 });
   env = { ...process.env, SQL_PORT: String(port) };
   const client = await SqlClient.connect(port);
-  for (const name of ['site', 'wordpress']) await client.query(`CREATE DATABASE ${name} COLLATE utf8mb4_unicode_ci`);
+  for (const name of ['site', 'wordpress']) await client.query(`CREATE DATABASE ${name}`);
   client.close();
   collectErrors();
 });
