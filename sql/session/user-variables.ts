@@ -3,9 +3,11 @@ import { unsupported } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 import type { AssignedVariables } from '#sql/expressions/compile-context';
 import type { MemoryAccount } from '#sql/limits/memory-pool';
+import { coercibilityOf } from '#sql/values/coercibility';
+import { collationOf } from '#sql/values/collations';
 import { commonType } from '#sql/values/common-type';
 import { toText } from '#sql/values/convert';
-import { NULL_TYPE, type SqlType, TEXT, decimalType, isTemporal } from '#sql/values/sql-type';
+import { Coercibility, NULL_TYPE, type SqlType, TEXT, decimalType, isString, isTemporal } from '#sql/values/sql-type';
 
 export interface TypedValue {
   readonly value: Value;
@@ -121,7 +123,16 @@ function variableBytes(name: string, variable: TypedValue): number {
 function storedType(type: SqlType): SqlType {
   const { declared: _, isJsonPart: __, scale, ...plain } = type;
   if (isTemporal(type)) return TEXT;
+  if (isString(type) && !staysCoercible(type)) return { ...plain, coercibility: Coercibility.IMPLICIT };
   return type.kind === 'decimal' ? decimalType(scale ?? 0) : plain;
+}
+
+/**
+ * The collation of a variable counts as much as that of a column, so `name = @name` respects the case of a binary one.
+ * A literal that ignores case still yields to a column. MySQL would refuse to mix two such collations.
+ */
+function staysCoercible(type: SqlType): boolean {
+  return coercibilityOf(type) > Coercibility.IMPLICIT && !collationOf(type).isCaseSensitive;
 }
 
 /** Each kind can hold the values of the kinds before it. */
