@@ -183,6 +183,8 @@ class RegexpParser {
   }
 
   private assertion(written: string): AssertionNode {
+    // PCRE replaces such a boundary with two assertions, and repeats only the second.
+    if (written.startsWith('[') && this.accept(/[*+?]|\{\d/y)) throw unsupported(`a repeated ${written} in a REGEXP`);
     const source = (this.flags.includes('m') ? MULTILINE_ASSERTIONS[written] : undefined) ?? ASSERTIONS[written]!;
     return { kind: 'assertion', source: source.replaceAll('\\w', posixClass('word', this.isBytes)!) };
   }
