@@ -73,10 +73,11 @@ export class TableReader {
   get(key: Uint8Array): MaybePromise<Uint8Array | undefined> {
     const page = this.inMemory({ start: key, end: undefined }, false);
     if (page !== undefined) return page.get(key);
-    const period = this.state.table.isFull ? MISSES_PER_LOAD_WHEN_FULL : MISSES_PER_LOAD;
+    const { table } = this.state;
+    const period = table.isFull ? MISSES_PER_LOAD_WHEN_FULL : MISSES_PER_LOAD;
     const isSampled = ++this.family.missedGets % period === 0;
     const beginsScan = this.beginsScan(key);
-    const isAdmitted = isSampled || (beginsScan && this.state.table.admits());
+    const isAdmitted = isSampled || (beginsScan && table.admits()) || (this.wasLastPageWellUsed && !table.isFull);
     const readsAhead = this.wasLastPageWellUsed || (beginsScan && !this.hasManyOldValues);
     if (!isAdmitted && !readsAhead) return this.state.disk().get(this.cf, key);
     const start = copyBytes(key);
