@@ -2,6 +2,7 @@ import type { Computation, Computed, Coprocessor } from '#cluster/transactions/c
 import type { KeyValue } from '#kit/engine';
 import { NotImplemented } from '#kit/errors';
 import { SqlError, isSqlError, sqlError } from '#kit/sql/errors';
+import { encodeRow } from '#labs/lab6a/row-codec';
 import { GroupTable } from '#sql/executor/group-table';
 import { Interruption } from '#sql/executor/interruption';
 import { MemoryBudget } from '#sql/executor/memory-budget';
@@ -11,7 +12,7 @@ import { HeldValues } from '#sql/limits/held-values';
 import { MemoryAccount, MemoryPool } from '#sql/limits/memory-pool';
 import type { Row } from '#kit/sql/value';
 
-import { type PartialRow, encodeError, encodeResult, encodeRows } from './results';
+import { LENGTH_BYTES, type PartialRow, encodeError, encodeRows } from './results';
 import { type StoreScan, decodeScan } from './store-scan';
 
 /**
@@ -95,9 +96,9 @@ class ScanRun {
   }
 
   private push(row: PartialRow): void {
-    const encoded = encodeResult(row);
+    const encoded = encodeRow(row);
     this.rows.push(encoded);
-    this.bytes += encoded.length;
+    this.bytes += LENGTH_BYTES + encoded.length;
   }
 
   private needed(row: Row): (Row[number] | undefined)[] {

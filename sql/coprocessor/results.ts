@@ -1,7 +1,7 @@
 /** The encoding of a coprocessor's result: a sequence of rows, or the error that an expression threw. */
 import { bytesOf, concatBytes } from '#kit/bytes';
 import { SqlError } from '#kit/sql/errors';
-import { decodeRow, encodeRow } from '#labs/lab6a/row-codec';
+import { decodeRow } from '#labs/lab6a/row-codec';
 import type { Value } from '#kit/sql/value';
 
 /** A row in which the values that the query does not need are `undefined`. The other values keep their positions. */
@@ -9,20 +9,22 @@ export type PartialRow = readonly (Value | undefined)[];
 
 const ROWS = Uint8Array.of(0);
 const ERROR = Uint8Array.of(1);
-const LENGTH_BYTES = 4;
+export const LENGTH_BYTES = 4;
 
 const decoder = new TextDecoder();
 
+/** Joins encoded rows, each prefixed with its length. One buffer for all of them costs much less than one per row. */
 export function encodeRows(rows: readonly Uint8Array[]): Uint8Array {
-  return concatBytes(ROWS, ...rows);
-}
-
-/** Encodes one row, prefixed with its length, for `encodeRows`. */
-export function encodeResult(row: PartialRow): Uint8Array {
-  const encoded = encodeRow(row);
-  const length = new Uint8Array(LENGTH_BYTES);
-  new DataView(length.buffer).setUint32(0, encoded.length);
-  return concatBytes(length, encoded);
+  const bytes = new Uint8Array(rows.reduce((sum, row) => sum + LENGTH_BYTES + row.length, ROWS.length));
+  const view = new DataView(bytes.buffer);
+  bytes.set(ROWS);
+  let at = ROWS.length;
+  for (const row of rows) {
+    view.setUint32(at, row.length);
+    bytes.set(row, at + LENGTH_BYTES);
+    at += LENGTH_BYTES + row.length;
+  }
+  return bytes;
 }
 
 export function encodeError({ code, sqlState, message }: SqlError): Uint8Array {
