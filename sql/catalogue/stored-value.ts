@@ -106,6 +106,7 @@ function toStoredInteger(value: NotNull, from: SqlType, type: ColumnType, place:
 function toStoredYear(value: NotNull, from: SqlType, place: ColumnTarget): bigint {
   if (isTemporal(from))
     throwOrWarn(incorrectValue('ER_TRUNCATED_WRONG_VALUE', 'year', printValue(value), place), place);
+  if (from.kind === 'time') return 0n;
   const given = typeof value === 'number' ? Math.trunc(value) : value;
   const year = isTemporal(from) ? BigInt(toDateParts(value)?.year ?? 0) : toInteger(given, from);
   if (toDouble(value, from) < 0 || (year >= 100n && year <= 1900n) || year > 2155n) {

@@ -98,8 +98,8 @@ interface Operands {
   readonly right: SqlType;
 }
 
-function integerDivision({ first, left, right }: Operands): Arithmetic {
-  const isUnsigned = left.isUnsigned === true || right.isUnsigned === true;
+function integerDivision({ first, second, left, right }: Operands): Arithmetic {
+  const isUnsigned = [left, right, first.type, second.type].some((type) => isExact(type) && isUnsignedNumber(type));
   // Each fractional digit of the divisor can add a digit to the quotient: 5 DIV 0.01 is 500.
   const digits = isExact(right) ? wholeDigitsOfOperand(first) + (right.scale ?? 0) : Infinity;
   return {

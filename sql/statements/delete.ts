@@ -1,7 +1,9 @@
 import { sqlError, unsupported } from '#kit/sql/errors';
+import type { Table } from '#kit/sql/table';
+import type { Row } from '#kit/sql/value';
 import { BATCH_ROWS, ForeignKeyWriter } from '#sql/constraints/foreign-key-writer';
 import type { DeleteNode } from '#sql/parser/ast';
-import { findSource } from '#sql/planner/query-source';
+import { type QuerySource, findSource } from '#sql/planner/query-source';
 
 import { SeenRows, findRows, planRowsToChange, storedRowOf } from './found-rows';
 import type { StatementContext, WriteResult } from './statement-context';
@@ -18,7 +20,22 @@ export async function deleteRows(context: StatementContext, node: DeleteNode): P
   const twice = targets.find(({ source }, i) => targets.findIndex((other) => other.source === source) < i);
   if (twice !== undefined) throw sqlError('ER_NONUNIQ_TABLE', `Not unique table/alias: '${twice.source.alias}'`);
   for (const { table } of targets) context.tracked.willWrite(table, context.node.current);
-  const rows = await findRows(context, planned);
+  let affectedRows = 0;
+  // As in MariaDB, a row that a cascade has deleted does not count for the limit, so further rows take its place.
+  for (;;) {
+    const rows = await findRows(context, planned);
+    affectedRows += await deleteFound(context, targets, rows, planned.limit - affectedRows);
+    if (rows.length < planned.limit || affectedRows === planned.limit) return { affectedRows };
+  }
+}
+
+/** @returns the number of deleted rows, without those of cascades */
+async function deleteFound(
+  context: StatementContext,
+  targets: readonly { readonly source: QuerySource; readonly table: Table }[],
+  rows: readonly Row[],
+  countMax: number,
+): Promise<number> {
   const writer = new ForeignKeyWriter(context);
   let affectedRows = 0;
   for (const { source, table } of targets) {
@@ -33,9 +50,9 @@ export async function deleteRows(context: StatementContext, node: DeleteNode): P
         const old = writer.rows.current(table, change.old);
         if (old === undefined) continue;
         await writer.write(table, { old });
-        affectedRows++;
+        if (++affectedRows === countMax) return affectedRows;
       }
     }
   }
-  return { affectedRows };
+  return affectedRows;
 }

@@ -19,7 +19,8 @@ import type { StatementContext } from './statement-context';
 export interface RowsToChange {
   readonly built: BuiltSources;
   readonly node: PlanNode;
-  readonly hasLimit: boolean;
+  /** `Infinity` without `LIMIT`. */
+  readonly limit: number;
 }
 
 type RowChoice = Pick<UpdateNode | DeleteNode, 'source' | 'where' | 'order' | 'limit'>;
@@ -51,7 +52,7 @@ function planRows(planner: StatementContext['planner'], { source, where, order, 
     node = new Sort(node, sorted, limits === undefined ? Infinity : limits.count + limits.offset);
   }
   if (limits !== undefined) node = new Limit(node, limits.offset, limits.count);
-  return { built, node, hasLimit: limits !== undefined };
+  return { built, node, limit: limits?.count ?? Infinity };
 }
 
 function valueAt(slot: number): Expression {
@@ -63,8 +64,8 @@ function valueAt(slot: number): Expression {
  * changed.
  * @throws SqlError ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE if `sql_safe_updates` forbids the statement
  */
-export function findRows({ execution, settings }: StatementContext, { node, hasLimit }: RowsToChange): Promise<Row[]> {
-  if (settings.hasSafeUpdates && !hasLimit && readsWholeTable(node))
+export function findRows({ execution, settings }: StatementContext, { node, limit }: RowsToChange): Promise<Row[]> {
+  if (settings.hasSafeUpdates && limit === Infinity && readsWholeTable(node))
     throw sqlError(
       'ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE',
       'You are using safe update mode and you tried to update a table without a WHERE that uses a KEY column',
