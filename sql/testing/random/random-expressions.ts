@@ -153,8 +153,7 @@ export class RandomExpressions {
       () => `${sql} ${random.of(OPERATORS)} ${value()}`,
       () => `${sql} ${random.of(OPERATORS)} ${value()}`,
       () => `${sql} IN (${value()}, ${value()})`,
-      // Stated: a zero date is not NULL. In MariaDB it is, but only in a WHERE, and only if the column is NOT NULL.
-      () => `${sql} ${type!.kind.startsWith('date') ? '<=>' : 'IS'} NULL`,
+      () => `${sql} ${random.of(['<=>', 'IS'])} NULL`,
       () => `${sql} IS NOT NULL`,
       () => `(${this.safeCondition()} ${random.of(['AND', 'OR'])} ${this.safeCondition()})`,
     ])();

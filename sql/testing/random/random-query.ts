@@ -44,6 +44,8 @@ function withAnyName(random: Random, join: RandomJoin): string {
   const namesake = random.of(namesIn(join).filter((column) => column.name.endsWith(`.${shortName}`)));
   const column = namesake.type.kind === 'integer' ? namesake.name : name;
   const output = random.of([stars(random, join), column, `${column} AS p`, 'a.id']);
+  // In MariaDB, the select list decides an ambiguous name of GROUP BY, unless it first finds it twice inside a USING.
+  const isDecided = !from.includes('USING') || namesIn(join).some((other) => other.name === shortName);
   return random.of([
     `SELECT ${shortName} ${from}`,
     `SELECT ${output} ${from} WHERE ${shortName} > 1`,
@@ -52,7 +54,7 @@ function withAnyName(random: Random, join: RandomJoin): string {
     `SELECT COUNT(*) AS o0 ${from} GROUP BY ${column} HAVING ${random.of([shortName, name])} > 1`,
     `SELECT ${output} ${from} ORDER BY ${shortName}${random.of(['', ' + 1'])}, ${idsOf(join).join(', ')}`,
     `SELECT COUNT(*) AS o0 ${from} GROUP BY ${shortName}`,
-    `SELECT ${name}, COUNT(*) AS o0 ${from} GROUP BY ${shortName}, ${name}`,
+    `SELECT ${name}, COUNT(*) AS o0 ${from} GROUP BY ${isDecided ? `${shortName}, ` : ''}${name}`,
   ]);
 }
 

@@ -70,6 +70,8 @@ export async function answerTo(client: SqlClient, { sql, kind, isOrdered }: Rand
   const answer = await outputOf(client, { sql: Buffer.from(sql), tags });
   // The affected rows of a definition depend on MariaDB's algorithm.
   if (kind === 'definition' && !isError(answer)) return 'ok';
+  // If ALTER TABLE finds a duplicate in the parent of a foreign key, MariaDB reports that it cannot delete the row.
+  if (answer === 'error 1834 (HY000)') return 'error 1062 (23000)';
   // One row can violate a check, and another one NOT NULL. SQL leaves open which error is reported.
   if (isError(answer) && /(MODIFY|CHANGE) .* NOT NULL/.test(sql)) return answer.replace('4025 (23000)', '1265 (01000)');
   // A changed id can be a duplicate, and also violate a foreign key. SQL leaves open which error is reported.

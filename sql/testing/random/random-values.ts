@@ -34,8 +34,9 @@ const TYPES: Readonly<Record<Kind, readonly string[]>> = {
   json: ['JSON'],
 };
 
+/** The collations besides the default one. */
 export const COLLATIONS = items(`utf8mb4_nopad_bin|utf8mb4_bin|utf8mb4_general_ci|utf8mb4_unicode_ci|
-  utf8mb4_unicode_520_ci|utf8mb4_uca1400_ai_ci|utf8mb4_uca1400_nopad_ai_ci|utf8mb3_bin|utf8mb3_general_ci|
+  utf8mb4_unicode_520_ci|utf8mb4_uca1400_ai_ci|utf8mb3_bin|utf8mb3_general_ci|
   utf8mb3_unicode_ci|latin1_bin|latin1_swedish_ci|latin1_general_ci|ascii_bin|ascii_general_ci`);
 
 /** Values that fit all types of their kind. */
@@ -77,12 +78,17 @@ const BOUNDARY: Readonly<Record<Kind, readonly string[]>> = {
   json: items(`'{"a": {"b": [1.50, "é"]}}'|'{a}'|'[1'|'true'`),
 };
 
-/** Texts that differ only in case, accents or trailing spaces. The default collation ignores the first two. */
-export const SIMILAR_TEXTS = items("'a'|'A'|'á'|'Ä'|'a '|'Á '|'e'|'é'|'É'|'é '|'ß'|'SS'|'zoé'|'Zoe'");
+/**
+ * Texts that differ only in case, accents or trailing spaces. The default collation ignores the first two. `ß` is not
+ * among them, because MariaDB finds it equal to `ss`, except when it uses a prefix index.
+ */
+export const SIMILAR_TEXTS = items("'a'|'A'|'á'|'Ä'|'a '|'Á '|'e'|'é'|'É'|'é '|'zoé'|'Zoe'");
 
 export function randomType(random: Random, kind = randomKind(random)): RandomType {
-  const hasCollation = (kind === 'text' || kind === 'enum' || kind === 'set') && random.once(2);
-  return { kind, sql: `${random.of(TYPES[kind])}${hasCollation ? ` COLLATE ${random.of(COLLATIONS)}` : ''}` };
+  const name = random.of(TYPES[kind]);
+  // Under the default collation, MariaDB finds 'e' and 'é' equal in a CHAR, but does not sort them as equal.
+  const hasCollation = name.startsWith('CHAR') || (['text', 'enum', 'set'].includes(kind) && random.once(2));
+  return { kind, sql: `${name}${hasCollation ? ` COLLATE ${random.of(COLLATIONS)}` : ''}` };
 }
 
 export function randomKind(random: Random): Kind {
