@@ -71,8 +71,9 @@ function comparisonOfDoubles(left: SqlType, right: SqlType): SqlType {
 export function yearOfConstant(value: Value, type: SqlType): bigint | undefined {
   if (value === null || isTemporal(type)) return undefined;
   const year = toInteger(typeof value === 'number' ? Math.trunc(value) : value, type);
-  const isYear2000 = typeof value === 'string' && value.length !== 4 && splitNumber(value)[0] !== '';
-  if (year < 0n || year > 99n || (year === 0n && !isYear2000)) return undefined;
+  const isNumberText = typeof value === 'string' && splitNumber(value)[0] !== '';
+  if (year < 0n || year > 99n || (year === 0n && !isNumberText)) return undefined;
+  if (year === 0n && String(value).length === 4) return 0n;
   return year + (year < 70n ? 2000n : 1900n);
 }
 

@@ -72,8 +72,9 @@ export async function answerTo(client: SqlClient, { sql, kind, isOrdered }: Rand
   if (kind === 'definition' && !isError(answer)) return 'ok';
   // If ALTER TABLE finds a duplicate in the parent of a foreign key, MariaDB reports that it cannot delete the row.
   if (answer === 'error 1834 (HY000)') return 'error 1062 (23000)';
-  // One row can violate a check, and another one NOT NULL. SQL leaves open which error is reported.
-  if (isError(answer) && /(MODIFY|CHANGE) .* NOT NULL/.test(sql)) return answer.replace('4025 (23000)', '1265 (01000)');
+  // One row can violate a check or be no date, and another one NOT NULL. SQL leaves open which error is reported.
+  if (isError(answer) && /(MODIFY|CHANGE) .* NOT NULL/.test(sql))
+    return answer.replace(/4025 \(23000\)|1292 \(22007\)/, '1265 (01000)');
   // A changed id can be a duplicate, and also violate a foreign key. SQL leaves open which error is reported.
   if (isError(answer)) return /(SET|UPDATE) id = /.test(sql) ? answer.replace(/1451|1761/, '1062') : answer;
   if (canUpsertNull(sql)) return answer.replace(/^ok \d+/, 'ok');
