@@ -3,7 +3,6 @@ import type {
   TransactionPage,
   TransactionScan,
 } from '#cluster/client/transactions/client-transaction';
-import type { Table } from '#kit/sql/table';
 import type { Row } from '#kit/sql/value';
 
 import type { Interruption } from './interruption';
@@ -22,8 +21,6 @@ export interface Execution {
   readonly transaction: RowReader;
   readonly memory: MemoryBudget;
   readonly interruption: Interruption;
-  /** See `TrackedTransaction`. Missing if the statement has no transaction that commits. */
-  readonly willDependOn?: (table: Table) => void;
   /** The statement's cache of single keys. Missing if `transaction` already reads through it. */
   readonly lookups?: { inFrontOf(reader: RowReader): RowReader };
 }

@@ -1,7 +1,6 @@
 import type { BoundedRange } from '#cluster/client/transactions/snapshot-reads';
 import { compareBytes } from '#kit/bytes';
 import { nextUserKey } from '#kit/mvcc/keys';
-import type { Table } from '#kit/sql/table';
 import type { Row } from '#kit/sql/value';
 
 import { type Execution, type PlanLine, type PlanNode, type RowReader, withLookupCache } from './plan-node';
@@ -14,16 +13,11 @@ export class ProtectReads implements PlanNode {
   readonly inputs: readonly PlanNode[];
   readonly line: PlanLine = { step: 'protect ranges' };
 
-  constructor(
-    private readonly input: PlanNode,
-    private readonly tables: readonly Table[],
-  ) {
+  constructor(private readonly input: PlanNode) {
     this.inputs = [input];
   }
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
-    // After a change of the table, its new rows could have keys outside of the protected ranges.
-    for (const table of this.tables) execution.willDependOn?.(table);
     // The cache must be behind the protection, because an unprotected subquery may have filled it.
     const cached = withLookupCache(execution);
     yield* this.input.rows({ ...cached, transaction: protecting(cached.transaction) });

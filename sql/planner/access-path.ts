@@ -15,8 +15,8 @@ export interface AccessPath {
   /** The equality conditions on the leading columns of the index, one per column. */
   readonly equal: readonly ColumnBound[];
   /** The bounds on the first column that has no equality condition. */
-  readonly min?: Expression;
-  readonly max?: Expression;
+  readonly min?: ColumnBound;
+  readonly max?: ColumnBound;
   /** The beginning of that column's values, from `LIKE`. It takes the place of `min` and `max`. */
   readonly start?: Expression;
   readonly isCovered: boolean;
@@ -110,7 +110,7 @@ function pathOf(
   }
   const next = columns[equal.length];
   const start = find(next, 'start')?.values[0];
-  const [min, max] = start ? [] : [find(next, 'min')?.values[0], find(next, 'max')?.values[0]];
+  const [min, max] = start ? [] : [find(next, 'min'), find(next, 'max')];
   const available = index && columnsInEntries(table, index);
   const isCovered =
     available !== undefined && table.columns.every((_, id) => available.includes(id) || !usedSlots.has(offset + id));

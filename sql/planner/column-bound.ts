@@ -18,6 +18,8 @@ export interface ColumnBound {
   readonly values: readonly Expression[];
   /** Whether the bound can match NULL, as the bound of `IS NULL` does. */
   readonly findsNull?: boolean;
+  /** Whether a `min` or `max` excludes its value. */
+  readonly isStrict?: boolean;
 }
 
 const MIRRORED: Readonly<Record<string, string>> = {
@@ -52,8 +54,9 @@ function boundOf({ slot, type }: Expression, operator: string, value: Expression
   if (operator === '=' || operator === '<=>') return equalTo(slot, type, [value], operator === '<=>');
   // No index has the order of JSON, in which every number is less than every string.
   if (isJson(type) || isJson(value.type)) return [];
-  if (operator === '<' || operator === '<=') return [{ slot, kind: 'max', values: [value] }];
-  return operator === '>' || operator === '>=' ? [{ slot, kind: 'min', values: [value] }] : [];
+  const isStrict = operator === '<' || operator === '>';
+  if (operator === '<' || operator === '<=') return [{ slot, kind: 'max', values: [value], isStrict }];
+  return operator === '>' || operator === '>=' ? [{ slot, kind: 'min', values: [value], isStrict }] : [];
 }
 
 function equalTo(

@@ -31,8 +31,8 @@ function describeBounds({ table }: QuerySource, { columns, equal, min, max, star
     values.length === 1 ? `${named[i]} = ${printed(values[0]!)}` : `${named[i]} in ${values.length} values`,
   );
   const next = named[equal.length];
-  if (min !== undefined) bounds.push(`${next} >= ${printed(min)}`);
-  if (max !== undefined) bounds.push(`${next} <= ${printed(max)}`);
+  if (min !== undefined) bounds.push(`${next} ${min.isStrict ? '>' : '>='} ${printed(min.values[0]!)}`);
+  if (max !== undefined) bounds.push(`${next} ${max.isStrict ? '<' : '<='} ${printed(max.values[0]!)}`);
   if (start !== undefined) bounds.push(`${next} starts with ${printed(start)}`);
   return bounds.join(', ');
 }

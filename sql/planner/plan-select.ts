@@ -35,17 +35,13 @@ export function planSelect(
     : { ...NO_SOURCES, scope: new Scope([], around) };
   if (node.locks && built.sources.some(({ isView }) => isView === true))
     throw unsupported('FOR UPDATE on a view: select from its tables');
+  if (node.locks) planner.noteLockingRead();
   const select = new SelectCompiler(planner, node, built).compile();
   const { outputs, isGrouped, limit, where } = select;
   if (isGrouped && String(session.variable('sql_mode', true)).includes('ONLY_FULL_GROUP_BY')) checkFullGroupBy(select);
   const plan = (conditions: readonly Expression[]): PlanNode => {
     const operators = operatorsOf({ ...select, where: conditions }, session);
-    return node.locks
-      ? new ProtectReads(
-          operators,
-          built.sources.flatMap(({ table }) => table ?? []),
-        )
-      : operators;
+    return node.locks ? new ProtectReads(operators) : operators;
   };
   // Without groups, each row of the result is one row of the sources, so a condition can be tested on either.
   const isOneToOne = !isGrouped && !node.isDistinct && limit === undefined && select.windows.length === 0;

@@ -54,6 +54,8 @@ export interface PlannerEnvironment {
   readonly cache?: { readonly plans: PlanCache; readonly settings: object };
   /** Returns the context in which subqueries run. */
   readonly execution: () => Execution;
+  /** See `TrackedTransaction`. Missing if the statement has no transaction that commits. */
+  readonly willDependOn?: ((table: Table) => void) | undefined;
   /** Tables that are computed, such as those of `information_schema`. */
   readonly virtualTable: (database: string, name: string) => PlannedQuery | undefined;
 }
@@ -64,6 +66,11 @@ export interface Planner {
   readonly names: NameObserver | undefined;
   /** The tables that the planned queries read, also through views and subqueries. */
   readonly tables: Set<Table>;
+  /**
+   * Makes the transaction depend on all of `tables`. After a change of a table, its new rows could have keys outside of
+   * the ranges that `FOR UPDATE` protects.
+   */
+  noteLockingRead(): void;
   databaseOf(table: TableName): string;
   /** @throws SqlError ER_NO_SUCH_TABLE if there is no such table, ER_NOT_SUPPORTED_YET if it is a view */
   tableToWrite(table: TableName): Table;

@@ -17,9 +17,9 @@ test.each([
   ['SELECT * FROM t WHERE id = 7', 'get t primary key: id = 7'],
   ['SELECT * FROM t WHERE c = 8', 'get t index by_c: c = 8'],
   ['SELECT * FROM t WHERE id IN (3, 5, 3)', 'get t primary key: id in 3 values'],
-  ['SELECT * FROM t WHERE id > 30 AND id <= 35', 'range t primary key: id >= 30, id <= 35'],
+  ['SELECT * FROM t WHERE id > 30 AND id <= 35', 'range t primary key: id > 30, id <= 35'],
   ["SELECT * FROM t WHERE b LIKE 'b3%' AND a = 2", "range t index by_ab: a = 2, b starts with 'b3'"],
-  ['SELECT a, id FROM t WHERE a < 2', 'range t index by_ab only: a <= 2'],
+  ['SELECT a, id FROM t WHERE a < 2', 'range t index by_ab only: a < 2'],
   ['SELECT * FROM t ORDER BY c LIMIT 3', 'index scan t index by_c'],
   ['SELECT * FROM t ORDER BY id DESC LIMIT 3', 'full scan t primary key, descending'],
   [
@@ -28,7 +28,7 @@ test.each([
   ],
   ['SELECT * FROM t WHERE id IN (3, 9) ORDER BY id DESC', 'get t primary key: id in 2 values, descending'],
   ['SELECT MAX(c) FROM t', 'index scan t index by_c only, descending'],
-  ['SELECT MIN(c) FROM t WHERE c > 7', 'range t index by_c only: c >= 7'],
+  ['SELECT MIN(c) FROM t WHERE c > 7', 'range t index by_c only: c > 7'],
   ['SELECT x.id FROM t x JOIN t y ON y.id = x.c', 'index join y primary key: id = ...'],
   ['SELECT * FROM t WHERE a <> 2', 'full scan t primary key'],
 ])('%s reads: %s', async (sql, line) => {

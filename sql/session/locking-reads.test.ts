@@ -33,6 +33,7 @@ describe.each([false, true])('if the commits are concurrent: %s', (atOnce) => {
   test.each([
     ['b WHERE slot = 7', insert(1, 7), insert(2, 7)],
     ['b WHERE slot BETWEEN 5 AND 9 ORDER BY slot DESC', insert(1, 5), insert(2, 9)],
+    ['b WHERE slot > 4.5 AND slot < 5.5', insert(1, 5), insert(2, 5)],
     ['b WHERE slot + 0 = 7', insert(1, 7), insert(2, 7)],
     ['b WHERE id BETWEEN 1 AND 2', insert(1), insert(2)],
     ['b WHERE id IN (1, 2)', insert(1), insert(2)],
@@ -80,6 +81,11 @@ describe.each([false, true])('if the commits are concurrent: %s', (atOnce) => {
       [locking('t JOIN b ON b.slot = t.v + 1'), insert(1, 11)],
       [locking('u JOIN b ON b.slot = u.v + 2'), insert(2, 12)],
     ],
+    [
+      [locking('b WHERE slot >= 50 AND slot < 60'), insert(1, 50)],
+      [locking('b WHERE slot >= 40 AND slot < 50'), insert(2, 40)],
+    ],
+    [[insert(50)], [locking('b WHERE id > 50'), insert(51)]],
     [[insert(40)], [locking('b ORDER BY id LIMIT 1'), 'DELETE FROM b WHERE id = 10']],
     [[insert(1)], [locking('b ORDER BY id DESC LIMIT 1'), 'DELETE FROM b WHERE id = 30']],
     [[insert(1, 7)], [locking('b WHERE slot = 7')]],
@@ -98,10 +104,24 @@ test('a range that changes and changes back between two statements of READ COMMI
   await expect(reader.run('COMMIT')).rejects.toMatchObject({ code: 1213 });
 });
 
-test('a transaction does not commit if the table of its protected range was replaced', async () => {
-  const { first, second } = await twoServers();
-  const [reader, writer] = [first.connect(), second.connect()];
-  await reader.run('BEGIN', locking('t WHERE id = 2'), 'INSERT INTO u VALUES (2, 2)');
-  await writer.run('TRUNCATE t', 'INSERT INTO t VALUES (2, 2)');
-  await expect(reader.run('COMMIT')).rejects.toMatchObject({ code: 1412 });
+test.each(['t WHERE id = 2', '(SELECT * FROM t WHERE id = 2) AS d'])(
+  'a transaction does not commit if the table of its protected range in %s was replaced',
+  async (from) => {
+    const { first, second } = await twoServers();
+    const [reader, writer] = [first.connect(), second.connect()];
+    await reader.run('BEGIN', locking(from), 'COMMIT');
+    await reader.run('BEGIN', locking(from), 'INSERT INTO u VALUES (2, 2)');
+    await writer.run('TRUNCATE t', 'INSERT INTO t VALUES (2, 2)');
+    await expect(reader.run('COMMIT')).rejects.toMatchObject({ code: 1412 });
+  },
+);
+
+test('a locking read that begins a transaction waits while its table is copied', async () => {
+  const { first, second, pass } = await twoServers();
+  const reader = first.connect();
+  await reader.run('SET autocommit = 0');
+  second.link.distanceMs = 20;
+  second.connect().start('ALTER TABLE t MODIFY v VARCHAR(10)');
+  while (!first.node['shared'].node.current.tables.some(({ isBlocked }) => isBlocked)) await pass(10);
+  expect(await reader.run(locking('t'))).toBe('1 10');
 });

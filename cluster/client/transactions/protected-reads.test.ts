@@ -6,9 +6,16 @@ import { nextUserKey } from '#kit/mvcc/keys';
 import { ProtectedReads } from './protected-reads';
 import type { BoundedRange, SnapshotReads } from './snapshot-reads';
 
-async function validatedRanges(keys: readonly string[], locked: readonly string[] = []): Promise<BoundedRange[]> {
-  const reads = new ProtectedReads((key) => locked.includes(textOf(key)));
+/** @param locked the keys that have a lock during the reads */
+async function validatedRanges(
+  keys: readonly string[],
+  locked: readonly string[] = [],
+  lockedAtCommit = locked,
+): Promise<BoundedRange[]> {
+  let locks = new Set(locked);
+  const reads = new ProtectedReads((key) => locks.has(textOf(key)));
   for (const start of keys.map(bytesOf)) reads.add(1n, { start, end: nextUserKey(start) });
+  locks = new Set(lockedAtCommit);
   reads.finish();
   const scanned: BoundedRange[] = [];
   const snapshotAt = (version: bigint): SnapshotReads => {
@@ -25,6 +32,12 @@ async function validatedRanges(keys: readonly string[], locked: readonly string[
 test('a key is read again only once, and not at all if the commit locks it', async () => {
   const ranges = await validatedRanges(['c', 'a', 'b', 'a'], ['b']);
   expect(ranges.map(({ start }) => textOf(start))).toEqual(['a', 'c']);
+});
+
+test('of 10,000 locked keys, only the one whose lock was rolled back is read again', async () => {
+  const keys = Array.from({ length: 10_000 }, (_, i) => `k${i}`);
+  const ranges = await validatedRanges(keys, keys, keys.slice(1));
+  expect(ranges.map(({ start }) => textOf(start))).toEqual(['k0']);
 });
 
 test('30,000 keys of two tables become fewer ranges, which have all of them and no key of a third table', async () => {

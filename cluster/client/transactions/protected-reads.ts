@@ -6,7 +6,7 @@
  * The second read follows the prewrites. So if two transactions each write into a range of the other, at least one of
  * them meets the other's lock or value.
  */
-import { compareBytes, copyBytes, equalBytes } from '#kit/bytes';
+import { compareBytes, copyBytes, equalBytes, keyId } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { nextUserKey } from '#kit/mvcc/keys';
 
@@ -17,30 +17,39 @@ import type { BoundedRange, SnapshotReads } from './snapshot-reads';
 const RANGES_MAX = 8_192;
 const RANGES_AT_ONCE = 32;
 
+/** What was read from one snapshot. */
+interface Reads {
+  ranges: BoundedRange[];
+  /** Single keys with a lock, by `keyId`. They are kept, because a rollback to a savepoint can remove their locks. */
+  readonly lockedKeys: Map<string, BoundedRange>;
+}
+
 /** The ranges that must not change between a read and the commit, by the timestamp of the read. */
 export class ProtectedReads {
-  private readonly ranges = new Map<bigint, BoundedRange[]>();
+  private readonly reads = new Map<bigint, Reads>();
 
   /** @param isLocked whether the commit will lock a key. Its prewrite then notices a change by itself */
   constructor(private readonly isLocked: (key: Uint8Array) => boolean) {}
 
   get isEmpty(): boolean {
-    return this.ranges.size === 0;
+    return this.reads.size === 0;
   }
 
   add(version: bigint, { start, end }: BoundedRange): void {
     if (compareBytes(start, end) >= 0) return;
-    const ranges = this.ranges.get(version) ?? [];
-    ranges.push({ start: copyBytes(start), end: copyBytes(end) });
-    this.ranges.set(version, ranges.length > RANGES_MAX ? widen(this.merge(ranges), RANGES_MAX / 2) : ranges);
+    const reads: Reads = this.reads.get(version) ?? { ranges: [], lockedKeys: new Map() };
+    this.reads.set(version, reads);
+    reads.ranges.push({ start: copyBytes(start), end: copyBytes(end) });
+    if (reads.ranges.length <= RANGES_MAX) return;
+    for (const range of reads.ranges) if (this.isLockedKey(range)) reads.lockedKeys.set(keyId(range.start), range);
+    reads.ranges = widen(this.merge(reads.ranges), RANGES_MAX / 2);
   }
 
   /** Call it when the transaction has all of its writes. Afterwards, `isEmpty` tells whether `validate` is needed. */
   finish(): void {
-    for (const [version, ranges] of this.ranges) {
-      const merged = this.merge(ranges);
-      if (merged.length === 0) this.ranges.delete(version);
-      else this.ranges.set(version, merged);
+    for (const [version, reads] of this.reads) {
+      reads.ranges = widen(this.merge([...reads.ranges, ...reads.lockedKeys.values()]), RANGES_MAX);
+      if (reads.ranges.length === 0) this.reads.delete(version);
     }
   }
 
@@ -50,17 +59,22 @@ export class ProtectedReads {
    */
   async validate(commitVersion: bigint, snapshotAt: (version: bigint) => SnapshotReads): Promise<void> {
     const atCommit = snapshotAt(commitVersion);
-    for (const [version, ranges] of this.ranges) {
+    const checks = [...this.reads].flatMap(([version, { ranges }]) => {
       const atRead = snapshotAt(version);
-      for (let i = 0; i < ranges.length; i += RANGES_AT_ONCE)
-        await Promise.all(ranges.slice(i, i + RANGES_AT_ONCE).map((range) => checkUnchanged(range, atRead, atCommit)));
-    }
+      return ranges.map((range) => () => checkUnchanged(range, atRead, atCommit));
+    });
+    for (let i = 0; i < checks.length; i += RANGES_AT_ONCE)
+      await Promise.all(checks.slice(i, i + RANGES_AT_ONCE).map((check) => check()));
+  }
+
+  private isLockedKey({ start, end }: BoundedRange): boolean {
+    return equalBytes(end, nextUserKey(start)) && this.isLocked(start);
   }
 
   /** Sorts the ranges, joins those that touch, and drops the single keys that the commit locks. */
   private merge(ranges: readonly BoundedRange[]): BoundedRange[] {
     const sorted = ranges
-      .filter(({ start, end }) => !(equalBytes(end, nextUserKey(start)) && this.isLocked(start)))
+      .filter((range) => !this.isLockedKey(range))
       .sort((left, right) => compareBytes(left.start, right.start));
     const merged: BoundedRange[] = [];
     for (const range of sorted) {
