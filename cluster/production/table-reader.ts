@@ -36,8 +36,8 @@ export interface TableState {
 }
 
 /**
- * What is known about the scan of a snapshot. The readers of all column families share it, because a scan gets one value
- * for each record. It only changes how much is loaded, never what a read returns.
+ * What is known about the scan of a snapshot. The readers of all column families share it, because a scan gets one
+ * value for each record. It only changes how much is loaded, never what a read returns.
  */
 export interface Forecast {
   /** How many entries the scan has announced; 0 if unknown. */

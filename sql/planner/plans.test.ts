@@ -8,7 +8,8 @@ let session: TestSession;
 beforeAll(async () => {
   const rows = Array.from({ length: 40 }, (_, id) => `(${id}, ${id % 5}, 'b${id % 7}', ${id < 35 ? id * 2 : 'NULL'})`);
   session = await testSession(
-    'CREATE TABLE t (id INT PRIMARY KEY, a INT, b VARCHAR(10) COLLATE utf8mb4_0900_bin, c INT, KEY by_ab (a, b), UNIQUE KEY by_c (c))',
+    'CREATE TABLE t (id INT PRIMARY KEY, a INT, b VARCHAR(10) COLLATE utf8mb4_0900_bin, c INT, ' +
+      'KEY by_ab (a, b), UNIQUE KEY by_c (c))',
     `INSERT INTO t VALUES ${rows.join()}`,
   );
 });

@@ -16,7 +16,10 @@ interface LockHolder {
 /** The longest pause between two attempts to get a lock, in milliseconds. */
 const POLL_MS_MAX = 100;
 
-/** Each server counts its connections from 1. Programs compare a holder with `CONNECTION_ID()`, or pass it to `KILL`. */
+/**
+ * Each server counts its connections from 1.
+ * Programs compare a holder with `CONNECTION_ID()`, or pass it to `KILL`.
+ */
 const OTHER_SERVER = 2 ** 31;
 
 const decoder = new TextDecoder();

@@ -19,7 +19,10 @@ function state(kind: State['kind'], next: State[], atom?: Atom): State {
   return { kind, atom, next, round: 0 };
 }
 
-/** About how many states a pattern needs. An automaton cannot remember or look around, so that needs infinitely many. */
+/**
+ * About how many states a pattern needs.
+ * An automaton cannot remember or look around, so that needs infinitely many.
+ */
 export function countStates(node: RegexpNode): number {
   switch (node.kind) {
     case 'character':

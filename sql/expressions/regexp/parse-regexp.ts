@@ -69,7 +69,7 @@ interface RegexpOptions {
   readonly isBytes: boolean;
 }
 
-/** @throws SqlError ER_REGEXP_ERROR if the pattern is invalid, and ER_NOT_SUPPORTED_YET for a rare part of the syntax */
+/** @throws SqlError ER_REGEXP_ERROR if the pattern is invalid, and ER_NOT_SUPPORTED_YET for rare syntax */
 export function parseRegexp(pattern: string, { isCaseSensitive, isBytes }: RegexpOptions): RegexpNode {
   // `\Q…\E` quotes the characters in it.
   const plain = pattern.replace(/\\Q([^]*?)(?:\\E|$)|\\[^]/g, (escape, quoted?: string) =>

@@ -14,7 +14,7 @@ export interface Started {
 }
 
 /** The runtime of one server. While it is suspended, its clock stands still, and none of its sleeps ends. */
-class Machine implements SqlRuntime {
+class PausableRuntime implements SqlRuntime {
   private lostMs = 0;
   private suspension: { readonly sinceMs: number; readonly sleepers: (() => void)[] } | undefined;
 
@@ -56,7 +56,7 @@ export async function twoServers() {
      * `losesRequests` leaves each request without an answer.
      */
     const link = { isCut: false, commitDelayMs: 0, distanceMs: 0, losesRequests: false };
-    const machine = new Machine(clock);
+    const machine = new PausableRuntime(clock);
     const overLink = async <Result>(call: () => Promise<Result>): Promise<Result> => {
       await clock.sleep(link.distanceMs);
       return call().finally(() => clock.sleep(link.distanceMs));
