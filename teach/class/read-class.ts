@@ -22,6 +22,7 @@ import { attemptsNamedBy, withEarlierCode } from './other-attempts';
 import { personalGrades } from './personal-grades';
 import type { Regrade } from './regrade/regrade';
 import { isSameCode } from './similarity/same-code';
+import { withoutTypes } from './similarity/syntax-tree';
 import type { FoundClass, Submission } from './submission';
 
 /** The number of hand-ins that are read at the same time. Reading a repository mostly waits for git. */
@@ -184,6 +185,7 @@ async function readWork(
       graded: gradedIn(selection),
       skipsRemote,
       isSameCode,
+      withoutTypes,
       ...work?.options,
     });
     // Without files there is no grade. Then the time does not matter, and that of a commit is not known.

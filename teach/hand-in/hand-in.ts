@@ -40,6 +40,8 @@ export interface HandInOptions {
    * must be equal. The caller provides it, so that the autograder for Gradescope needs no parser.
    */
   readonly isSameCode?: (left: string, right: string) => boolean;
+  /** The JavaScript of a file. With it, a part does not use a file from which it imports only types. */
+  readonly withoutTypes?: (text: string) => string;
   /** The file or folder that the instructor has chosen, if the hand-in has several readings. */
   readonly use?: string;
   /** List remote repositories without cloning them. The hand-in then has no files, no problem, and a note. */

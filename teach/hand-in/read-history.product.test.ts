@@ -76,6 +76,23 @@ test('a late commit that changes only comments is graded, but the last change of
   });
 });
 
+test.each([
+  ['only its type', "import type { Key } from '../keys';\nlet key: Key;", 0],
+  ['only its type, without saying so', "import { Key } from '../keys';\nlet key: Key;", 0],
+  ['its value', "import { Key } from '../keys';\nnew Key();", 2],
+])('a late change of a class, if the part imports %s, costs the right days', async (_, text, days) => {
+  const timely = { ...SOLVED, 'labs/lab1/raw-api.ts': text, 'labs/keys.ts': 'export class Key {}' };
+  const name = repository([ON_TIME, timely], [DAY_2, { 'labs/keys.ts': 'export class Key { size = 1; }' }]);
+  expect((await read(name)).timing?.daysLate ?? 0).toBe(days);
+});
+
+test('types that move to a new file after the deadline make nobody late', async () => {
+  const api = (start: string): Files => ({ 'labs/lab1/raw-api.ts': `${start}\nexport let key: Key;` });
+  const moved = { ...api("import type { Key } from './types';"), 'labs/lab1/types.ts': 'export type Key = string;' };
+  const name = repository([ON_TIME, { ...SOLVED, ...api('type Key = string;') }], [DAY_2, moved]);
+  expect((await read(name)).timing?.daysLate ?? 0).toBe(0);
+});
+
 test('late code stays late, also before a commit of comments or together with them', async () => {
   const days = async (...steps: [string, Files][]) =>
     (await read(repository([EARLY, SOLVED], ...steps))).timing.daysLate;

@@ -28,7 +28,7 @@ type Taken = Version & { readonly key: string };
 /** @throws Unreadable if git cannot read the history */
 export async function readHistory(commits: Commits, taken: readonly Taken[], options: HandInOptions): Promise<History> {
   const parts = gradedParts(options);
-  const used = new Map(parts.map((part) => [part, usedFiles(part, taken)]));
+  const used = new Map(parts.map((part) => [part, commits.size === 0 ? [] : usedFiles(part, taken, options)]));
   const lastChanges: Record<string, LastChange> = {};
   const notes: string[] = [];
   const later: LaterChange[] = [];

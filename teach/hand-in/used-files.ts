@@ -47,20 +47,24 @@ export function usedParts(part: CoursePart): readonly CoursePart[] {
 }
 
 /**
- * The standard files of the used parts, and all files that they import, directly or not.
+ * The standard files of the used parts, and all files that they load, directly or not.
  * @param files the `key` of a file is its path in the solution
  */
 export function usedFiles<File extends { readonly key: string; readonly text: string }>(
   part: CoursePart,
   files: readonly File[],
+  { withoutTypes = (text) => text }: Pick<HandInOptions, 'withoutTypes'>,
 ): readonly File[] {
   const byKey = new Map(files.map((file) => [folded(file.key), file]));
   const find = (keys: readonly string[]): File[] => keys.flatMap((key) => byKey.get(folded(key)) ?? []);
   const used = new Set(find(usedParts(part).flatMap(ownFiles)));
   // The loop also visits the files that it adds.
   for (const { key, text } of used) {
-    const imports = importedPaths(`../${key}`, text).map((path) => posix.join(part.folder, path));
-    for (const file of find(imports)) used.add(file);
+    const importsIn = (code: string): File[] =>
+      find(importedPaths(`../${key}`, code).map((path) => posix.join(part.folder, path)));
+    // Compiling is slow, and most files import nothing new.
+    if (importsIn(text).every((file) => used.has(file))) continue;
+    for (const file of importsIn(withoutTypes(text))) used.add(file);
   }
   return [...used];
 }

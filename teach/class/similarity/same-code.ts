@@ -1,21 +1,19 @@
 import * as ts from 'typescript';
 
-import { syntaxTree, unlessTooComplex } from './syntax-tree';
+import { syntaxTree, unlessTooComplex, withoutTypes } from './syntax-tree';
 
 const Kind = ts.SyntaxKind;
 
-/** Matches the comments that are instructions for the compiler. */
-const DIRECTIVE = /@ts-(?:ignore|expect-error|nocheck|check)\b|\/\/\/[ \t]*<.*/g;
-
 /**
- * Whether two texts differ only in what a formatter changes: comments, white space, quotes, the spelling of numbers,
- * and optional punctuation. Texts that cannot be parsed must be equal.
+ * Whether two texts differ only in types, and in what a formatter changes: comments, white space, quotes, the spelling
+ * of numbers, and optional punctuation. Texts that cannot be parsed must be equal.
  *
  * We compare syntax trees and not only tokens, because a line end can end a statement, even inside a comment.
  */
 export function isSameCode(left: string, right: string): boolean {
-  if (left === right) return true;
-  const [one, other] = unlessTooComplex(() => [left, right].map(codeIn)) ?? [];
+  const scripts = [left, right].map(withoutTypes);
+  if (scripts[0] === scripts[1]) return true;
+  const [one, other] = unlessTooComplex(() => scripts.map(codeIn)) ?? [];
   return one !== undefined && one === other;
 }
 
@@ -24,32 +22,23 @@ function codeIn(text: string): string | undefined {
   const file = syntaxTree(text);
   const code: (string | number)[] = [];
   const unvisited: { node: ts.Node; parent: ts.Node }[] = [{ node: file, parent: file }];
-  let directivesUntil = -1;
   for (let next = unvisited.pop(); next !== undefined; next = unvisited.pop()) {
     const { node, parent } = next;
     if (hasError(node)) return undefined;
-    // The comments before a token belong to the outermost node that begins with it.
-    if (node.pos > directivesUntil && node.end > node.pos) {
-      directivesUntil = node.pos;
-      code.push(...(text.slice(node.pos, node.getStart(file)).match(DIRECTIVE) ?? []));
-    }
     const all = isLogical(node) ? chainOf(node, node.operatorToken) : node.getChildren(file);
     if (all.some(hasError)) return undefined;
-    const children = all.filter((child, i) => !isOptional(child, node, i === 0, i === all.length - 1));
+    const children = all.filter((child, i) => !isOptional(child, node, i === all.length - 1));
     for (const child of children.toReversed()) unvisited.push({ node: child, parent: node });
     if (ts.isToken(node)) code.push(valueOf(node, parent, file));
     // The tree shows what parentheses have grouped, except that they end an optional chain.
-    else if (!isParenthesized(node)) code.push(node.kind, children.length, Number(ts.isOptionalChain(node)));
+    else if (!ts.isParenthesizedExpression(node))
+      code.push(node.kind, children.length, Number(ts.isOptionalChain(node)));
   }
   return JSON.stringify(code);
 }
 
 function hasError({ flags }: ts.Node): boolean {
   return (flags & ts.NodeFlags.ThisNodeHasError) !== 0;
-}
-
-function isParenthesized(node: ts.Node): boolean {
-  return ts.isParenthesizedExpression(node) || ts.isParenthesizedTypeNode(node);
 }
 
 function isLogical(node: ts.Node): node is ts.BinaryExpression {
@@ -66,21 +55,17 @@ function chainOf(node: ts.Node, operator: ts.Node): readonly ts.Node[] {
 }
 
 /** Whether the code means the same without this child. */
-function isOptional(child: ts.Node, parent: ts.Node, isFirst: boolean, isLast: boolean): boolean {
-  const isInList = parent.kind === Kind.SyntaxList;
+function isOptional(child: ts.Node, parent: ts.Node, isLast: boolean): boolean {
   switch (child.kind) {
     case Kind.CommaToken:
     case Kind.SemicolonToken:
-      return isLast || ts.isMappedTypeNode(parent);
-    case Kind.BarToken:
-    case Kind.AmpersandToken:
-      return isInList && isFirst;
+      return isLast;
     case Kind.EmptyStatement:
     case Kind.SemicolonClassElement:
-      return isInList;
+      return parent.kind === Kind.SyntaxList;
     case Kind.OpenParenToken:
     case Kind.CloseParenToken:
-      return isParenthesized(parent) || ts.isArrowFunction(parent) || ts.isNewExpression(parent);
+      return ts.isParenthesizedExpression(parent) || ts.isArrowFunction(parent) || ts.isNewExpression(parent);
     case Kind.SyntaxList:
       return ts.isNewExpression(parent) && child.getChildCount() === 0;
     default:
@@ -100,6 +85,5 @@ function valueOf(token: ts.Node, parent: ts.Node, file: ts.SourceFile): string {
 
 function propertyNameOf(node: ts.Node): ts.Node | undefined {
   if (ts.isBindingElement(node)) return node.propertyName;
-  if (ts.isPropertyAssignment(node) || ts.isEnumMember(node)) return node.name;
-  return ts.isTypeElement(node) || ts.isClassElement(node) ? node.name : undefined;
+  return ts.isPropertyAssignment(node) || ts.isClassElement(node) ? node.name : undefined;
 }

@@ -18,6 +18,39 @@ export function syntaxTree(text: string): ts.SourceFile {
   }
 }
 
+/** The compiler only removes types. It keeps modules and new syntax, and makes JavaScript of the rest, such as enums. */
+const COMPILER = {
+  target: ts.ScriptTarget.ESNext,
+  module: ts.ModuleKind.Preserve,
+  moduleDetection: ts.ModuleDetectionKind.Force,
+  removeComments: true,
+};
+
+/** The parts of a hand-in ask for the same versions of a file again and again. */
+const SCRIPTS_MAX = 200;
+const scripts = new Map<string, string>();
+
+/** The JavaScript of a file. A file that does not compile stays as it is. */
+export function withoutTypes(text: string): string {
+  if (scripts.size >= SCRIPTS_MAX) scripts.clear();
+  if (!scripts.has(text)) scripts.set(text, unlessTooComplex(() => compile(text)) ?? text);
+  return scripts.get(text)!;
+}
+
+function compile(text: string): string | undefined {
+  try {
+    const { outputText, diagnostics } = ts.transpileModule(text, {
+      compilerOptions: COMPILER,
+      reportDiagnostics: true,
+    });
+    return diagnostics?.length === 0 ? outputText : undefined;
+  } catch {
+    // Some syntax errors violate the compiler's own assertions.
+    resetParser();
+    return undefined;
+  }
+}
+
 /** Runs work on the code of one student. Returns `undefined` if it overflows the stack, or takes too long. */
 export function unlessTooComplex<Result>(work: () => Result, secondsMax = SECONDS_MAX): Result | undefined {
   try {

@@ -9,6 +9,7 @@ import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { isSameCode } from '#teach/class/similarity/same-code';
+import { withoutTypes } from '#teach/class/similarity/syntax-tree';
 import type { HandIn, HandInOptions } from '#teach/hand-in/hand-in';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
 
@@ -77,7 +78,7 @@ export class SampleFolder {
   /** Reads files and folders of this folder as the items of one hand-in. */
   read(names: readonly string[], options: Partial<HandInOptions> = {}): Promise<HandIn> {
     const items = names.map((name) => ({ kind: 'path' as const, path: join(this.path, name), name, source: name }));
-    return readHandIn(items, { course: EDITION, parts: ['lab1'], isSameCode, ...options });
+    return readHandIn(items, { course: EDITION, parts: ['lab1'], isSameCode, withoutTypes, ...options });
   }
 
   handIn(files: Files, options?: Partial<HandInOptions>): Promise<HandIn> {
