@@ -165,7 +165,7 @@ jobs:
       - run: npx typekv cluster stop
         working-directory: ${{ env.PROJECT }}
       - name: Grade it as an instructor does
-        run: npx typekv class ../my-kv --parts lab1 --seeds 1 --out ../class
+        run: npx typekv class ../my-kv --parts lab1 --seeds 1 --allow-no-sandbox --out ../class
       - name: Print the output of the cluster
         if: failure()
         run: cat ../my-kv/.cluster/output.txt

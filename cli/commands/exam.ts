@@ -16,6 +16,8 @@ import {
   solutionOption,
   workersOption,
 } from '#cli/options';
+import { QUEUE_RULES, queueOption, queuePasswordOption } from '#cli/queue-options';
+import { SANDBOX_RULES, allowNoSandboxOption } from '#cli/sandbox-options';
 import { thisKind } from '#grader/edition';
 import { UsageError } from '#grader/usage-error';
 
@@ -40,8 +42,10 @@ export function define(command: Command): Action {
     .addOption(
       instructorOption('--minutes <n>', 'the time that one sheet may take (default: 60)').argParser(positiveInteger),
     )
-    .addOption(instructorOption('--require-sandbox', 'never run a submission without the sandbox, as in class'))
-    .addOption(instructorOption('--queue <url>', 'use the workers of this Redis or Valkey server: redis://host:6379'));
+    .addOption(allowNoSandboxOption())
+    .addOption(instructorOption('--require-sandbox', 'replace the stored sheets that were made without the sandbox'))
+    .addOption(queueOption('use the workers of this'))
+    .addOption(queuePasswordOption());
   return exam;
 }
 
@@ -53,6 +57,8 @@ export const optionRules: OptionRules<ExamFlags> = {
   ...always('practice', 'seed'),
   ...sameRule(['solution', 'assume', 'open'], ({ practice }: ExamFlags) => practice !== true && 'without --practice'),
   ...sameRule(['out', 'student', 'earlier', 'requireSandbox', 'queue'], forClass),
+  allowNoSandbox: (flags, words) => forClass(flags) || SANDBOX_RULES.allowNoSandbox(flags, words),
+  queuePasswordFile: QUEUE_RULES.queuePasswordFile,
   parts: (flags) => forClass(flags) && 'with --practice. Name the parts after it: npx typekv exam --practice lab1',
   minutes: (flags) => forClass(flags) || onWorkers(flags),
   workers: onWorkers,

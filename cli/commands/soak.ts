@@ -4,17 +4,16 @@ import { type MadeFolders, courseFor, fromCheckout, fromTeach, requireCheckout, 
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
-import {
-  assumeOption,
-  checkoutOption,
-  instructorOption,
-  integer,
-  solutionOption,
-  courseOption,
-  workersOption,
-} from '#cli/options';
+import { assumeOption, checkoutOption, integer, solutionOption, courseOption, workersOption } from '#cli/options';
 import { print, printError } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
+import {
+  QUEUE_RULES,
+  type QueueAddressFlags,
+  addressWithPassword,
+  queueOption,
+  queuePasswordOption,
+} from '#cli/queue-options';
 import { planRound } from '#cli/soak/plan-round';
 import { LocalRounds, type Rounds } from '#cli/soak/rounds';
 import { warnAboutEncodings } from '#cli/warn-about-encodings';
@@ -34,7 +33,7 @@ import type { PartFolders } from '#grader/worker/task';
 import { quantity } from '#kit/quantity';
 import { visibleText } from '#kit/visible-text';
 
-interface SoakFlags {
+interface SoakFlags extends QueueAddressFlags {
   readonly part?: string;
   readonly minutes: number;
   readonly solution: string;
@@ -44,7 +43,6 @@ interface SoakFlags {
   readonly workers?: number;
   readonly json?: string;
   readonly laterStubs?: boolean;
-  readonly queue?: string;
 }
 
 export function define(command: Command): Action {
@@ -63,18 +61,15 @@ export function define(command: Command): Action {
     )
     .option('--seed-base <n>', 'the first seed', integer, 1_000_000)
     .addOption(workersOption())
-    .addOption(
-      instructorOption(
-        '--queue <url>',
-        'run the seeds on the workers of this Redis or Valkey server: redis://host:6379',
-      ),
-    )
+    .addOption(queueOption('run the seeds on the workers of this'))
+    .addOption(queuePasswordOption())
     .option('--json <file>', 'write the sums of all rounds as JSON, in the format of a grade');
   return soak;
 }
 
 export const optionRules: OptionRules<SoakFlags> = {
-  ...always('part', 'minutes', 'solution', 'assume', 'course', 'laterStubs', 'seedBase', 'queue', 'json'),
+  ...always('part', 'minutes', 'solution', 'assume', 'course', 'laterStubs', 'seedBase', 'json'),
+  ...QUEUE_RULES,
   workers: ({ queue }) => queue !== undefined && 'with --queue. Give it to npx typekv worker',
 };
 
@@ -131,7 +126,8 @@ async function roundsFor(
   if (queue === undefined)
     return new LocalRounds(folders, { course: selection.course, solution, assumed: selection.assumed }, options);
   requireTeach('--queue');
-  return fromTeach('queuedRounds')(queue, { solution, folders, selection, loadsLaterParts: laterStubs });
+  const url = addressWithPassword(queue, flags.queuePasswordFile);
+  return fromTeach('queuedRounds')(url, { solution, folders, selection, loadsLaterParts: laterStubs });
 }
 
 /**

@@ -1,5 +1,8 @@
+import type { QueueAddressFlags } from '#cli/queue-options';
+import type { SandboxFlags } from '#cli/sandbox-options';
+
 /** The options of `npx typekv exam`, for a class and for practice. */
-export interface ExamFlags {
+export interface ExamFlags extends QueueAddressFlags, SandboxFlags {
   readonly practice?: boolean;
   readonly out?: string;
   readonly parts?: string;
@@ -11,8 +14,6 @@ export interface ExamFlags {
   readonly open: boolean;
   readonly workers?: number;
   readonly minutes?: number;
-  readonly requireSandbox?: boolean;
-  readonly queue?: string;
 }
 
 /** The names in the value of an option with a comma-separated list. */

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { join } from 'node:path';
 
 import { renderFiles } from '#grader/output/write-report';
 import { omit, takeOmissions } from '#grader/run/explain/omissions';
@@ -13,6 +14,7 @@ import { type AttemptOutcome, bestAttempt, needsInstructor } from './best-attemp
 import type { ClassFolder, FinishedSubmission } from './class-folder';
 import { classOptions } from './jobs/class-options';
 import { type Job, type JobEnd, type JobQueue, encodeFiles } from './jobs/job';
+import { CLASS_FILE, readClassFile } from './read-results';
 import type { ClassOptions, ClassResults, ClassTest, SubmissionResult, SubmissionTimes } from './results';
 import type { FoundClass, Submission } from './submission';
 import { type SubmissionHead, gradedResult, undecided, ungradedResult } from './submission-result';
@@ -27,6 +29,8 @@ export interface GradeClassOptions {
   readonly typekv: string | undefined;
   /** Whether results of an earlier run are reused only if they were graded in the sandbox. */
   readonly requiresSandbox?: boolean;
+  /** The error with which `queue` rejects all jobs, if it does. Then no type check runs either. */
+  readonly refusal?: Error;
   /**
    * Type-checks submissions.
    * @param byHash the files of each submission, keyed by their hash, so that identical submissions are checked only
@@ -55,7 +59,9 @@ export async function gradeClass(
 ): Promise<ClassResults> {
   const begun = process.hrtime.bigint();
   const grading = new ClassGrading(settings);
-  const checked = settings.checkTypes(filesByHash(submissions.flatMap((each) => each.rivals?.attempts ?? each)));
+  const stored = settings.refusal && (await grading.requireStored(submissions, settings.refusal));
+  const checked =
+    stored ?? settings.checkTypes(filesByHash(submissions.flatMap((each) => each.rivals?.attempts ?? each)));
   const finished = await Promise.all(submissions.map((submission) => grading.grade(submission)));
   const typeErrors = await checked;
   finished.sort((left, right) => (left.result.key < right.result.key ? -1 : 1));
@@ -77,8 +83,10 @@ function filesByHash(submissions: readonly Submission[]): ReadonlyMap<string, Su
   return new Map(submissions.filter(({ files }) => files.size > 0).map(({ files }) => [hashOfFiles(files), files]));
 }
 
-function withTypeErrors(result: SubmissionResult, byHash: ReadonlyMap<string, readonly string[]>): SubmissionResult {
-  const typeErrors = result.filesHash === null ? undefined : byHash.get(result.filesHash);
+type TypeErrorsByHash = ReadonlyMap<string | null, SubmissionResult['typeErrors']>;
+
+function withTypeErrors(result: SubmissionResult, byHash: TypeErrorsByHash): SubmissionResult {
+  const typeErrors = byHash.get(result.filesHash);
   return typeErrors === undefined ? result : { ...result, typeErrors };
 }
 
@@ -134,13 +142,32 @@ class ClassGrading {
     }));
   }
 
+  /** Returns the stored type errors. If a grade or a type check is missing, it throws before anything is written. */
+  async requireStored(submissions: readonly Submission[], refusal: Error): Promise<TypeErrorsByHash> {
+    const { folder } = this.settings;
+    const rows = readClassFile(join(folder.path, CLASS_FILE))?.submissions ?? [];
+    const checked = new Map(rows.map(({ filesHash, typeErrors }) => [filesHash, typeErrors]));
+    for (const each of submissions) {
+      const { submission = each } = (await this.bestOfRivals(each)) ?? {};
+      const { head, inputs } = this.describe(submission);
+      const needsGrade = submission.problem === undefined && !this.ifReusable(folder.finished(head, inputs));
+      if (head.filesHash !== null && (needsGrade || !checked.has(head.filesHash))) throw refusal;
+    }
+    return checked;
+  }
+
   async grade(submission: Submission): Promise<FinishedSubmission> {
-    const { rivals, people, byHand, personal, rosterProblem } = submission;
-    if (rivals === undefined || needsInstructor(submission)) return this.gradeOne(submission);
-    const results = await Promise.all(rivals.attempts.map((attempt) => this.tryAttempt(attempt)));
-    const best = bestAttempt(rivals, this.tests, results);
+    const { people, byHand, personal, rosterProblem } = submission;
+    const best = await this.bestOfRivals(submission);
+    if (best === undefined) return this.gradeOne(submission);
     const { result, times } = await this.gradeOne({ ...best.submission, people, byHand, personal, rosterProblem });
     return { result: { ...result, gradedAttempts: best.gradedAttempts }, times };
+  }
+
+  private async bestOfRivals(submission: Submission): Promise<ReturnType<typeof bestAttempt> | undefined> {
+    const { rivals } = submission;
+    if (rivals === undefined || needsInstructor(submission)) return undefined;
+    return bestAttempt(rivals, this.tests, await Promise.all(rivals.attempts.map((each) => this.tryAttempt(each))));
   }
 
   /** Grades an attempt without writing its files. */

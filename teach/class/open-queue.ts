@@ -1,7 +1,10 @@
 /** Decides on which machines a class is graded. */
+import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 
 import { print } from '#cli/print';
+import { type QueueAddressFlags, addressWithPassword } from '#cli/queue-options';
+import type { SandboxFlags } from '#cli/sandbox-options';
 
 import { DEFAULT_LIMITS, missingLimits } from './jobs/grade-process';
 import type { JobQueue } from './jobs/job';
@@ -9,31 +12,35 @@ import { loadSharedQueue } from './jobs/load-redis-queue';
 import { LocalQueue } from './jobs/local-queue';
 import { type Sandbox, chooseSandbox } from './jobs/sandbox';
 
-export interface QueueFlags {
+export interface QueueFlags extends QueueAddressFlags, SandboxFlags {
   readonly minutes: number;
   readonly workers?: number;
-  readonly queue?: string;
-  readonly requireSandbox?: boolean;
 }
 
-/** @returns the queue for the grades, and the sandbox of this machine */
-export async function openQueue(flags: QueueFlags): Promise<{ queue: JobQueue; sandbox: Sandbox | undefined }> {
-  const requiresSandbox = flags.requireSandbox === true;
-  // This machine needs the sandbox also with a shared queue, because it runs the type check.
-  const sandbox = chooseSandbox(requiresSandbox, print);
-  const queue =
-    flags.queue === undefined ? localQueue(flags, sandbox) : await connectQueue(flags.queue, requiresSandbox);
-  return { queue, sandbox };
+/** Refuses the first run into a folder before it creates the folder. `marker` is the first path that a run writes. */
+export function checkFirstRun(marker: string, flags: SandboxFlags): void {
+  const { refusal } = existsSync(marker) ? {} : chooseSandbox(flags, () => undefined);
+  if (refusal !== undefined) throw refusal;
 }
 
-function localQueue({ workers = availableParallelism(), minutes }: QueueFlags, sandbox: Sandbox | undefined): JobQueue {
+/**
+ * @param needsSandbox whether this machine runs jobs or type checks
+ * @returns the queue, and the sandbox of this machine. With a `refusal`, the queue rejects every job
+ */
+export async function openQueue(
+  flags: QueueFlags,
+  needsSandbox = true,
+): Promise<{ queue: JobQueue; sandbox?: Sandbox; refusal?: Error }> {
+  const { sandbox, refusal } = needsSandbox ? chooseSandbox(flags, print) : {};
+  if (refusal !== undefined) return { queue: { run: () => Promise.reject(refusal), close: async () => {} }, refusal };
+  if (flags.queue === undefined) return { queue: localQueue(flags, sandbox), sandbox };
+  const url = addressWithPassword(flags.queue, flags.queuePasswordFile);
+  const options = { requiresSandbox: flags.allowNoSandbox !== true, report: print };
+  return { queue: await loadSharedQueue().SharedQueue.connect(url, options), sandbox };
+}
+
+export function localQueue({ workers = availableParallelism(), minutes }: QueueFlags, sandbox?: Sandbox): JobQueue {
   const missing = missingLimits();
   if (missing !== undefined) print(missing);
   return new LocalQueue(workers, { ...DEFAULT_LIMITS, minutes }, sandbox);
-}
-
-/** Connects to a shared queue, whose workers can run on any number of machines. */
-function connectQueue(url: string, requiresSandbox: boolean): Promise<JobQueue> {
-  const { SharedQueue } = loadSharedQueue();
-  return SharedQueue.connect(url, { requiresSandbox, report: print });
 }

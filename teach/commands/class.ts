@@ -10,6 +10,8 @@ import { addGradeOptions, courseOption, listOption, positiveInteger, repeatable,
 import { stubTexts } from '#cli/pack/stub-texts';
 import { print } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
+import { QUEUE_RULES, queueOption, queuePasswordOption } from '#cli/queue-options';
+import { SANDBOX_RULES, allowNoSandboxOption } from '#cli/sandbox-options';
 import { typekvFingerprint } from '#grader/result-cache/fingerprint';
 import { runningCode } from '#grader/result-cache/running-code';
 import { GRADE_OPTION_NAMES, type GradeOptions, gradeOptionsIn } from '#grader/run/plan/grade-options';
@@ -22,7 +24,7 @@ import { ClassProgress } from '#teach/class/class-progress';
 import { type GradeClassOptions, gradeClass } from '#teach/class/grade-class';
 import { DEFAULT_LIMITS } from '#teach/class/jobs/grade-process';
 import { whileSameCode } from '#teach/class/jobs/same-code-queue';
-import { type QueueFlags, openQueue } from '#teach/class/open-queue';
+import { type QueueFlags, checkFirstRun, openQueue } from '#teach/class/open-queue';
 import { readClass } from '#teach/class/read-class';
 import { hasUnfinishedCommit, readClassResults } from '#teach/class/read-results';
 import { changeLines, checkChangeLog } from '#teach/class/regrade/change-log';
@@ -106,12 +108,10 @@ export function define(command: Command): Action {
       DEFAULT_LIMITS.minutes,
     )
     .addOption(workersOption())
-    .option(
-      '--require-sandbox',
-      'never run or type-check a submission without the sandbox: this machine needs one even with --queue, ' +
-        'only workers with one get jobs, and earlier results without one are graded again',
-    )
-    .option('--queue <url>', 'grade on the workers of this Redis or Valkey server: redis://host:6379');
+    .addOption(allowNoSandboxOption())
+    .option('--require-sandbox', 'accept no stored result that was graded without the sandbox: grade it again')
+    .addOption(queueOption('grade on the workers of this'))
+    .addOption(queuePasswordOption());
   return gradeAll;
 }
 
@@ -119,7 +119,9 @@ export const optionRules: OptionRules<ClassFlags> = {
   ...COURSE_RULES,
   // With --dry-run, these options describe the run that it previews.
   ...always('out', 'dryRun', 'parts', 'roster', 'column', 'since', ...GRADE_OPTION_NAMES),
-  ...always('compareWith', 'requireSandbox', 'queue'),
+  ...always('compareWith'),
+  ...SANDBOX_RULES,
+  ...QUEUE_RULES,
   remove: ({ out }) => out === undefined && 'without --out',
   ...sameRule(
     ['minutes', 'workers'],
@@ -158,6 +160,7 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   if (flags.dryRun === true) return runSteps(run, flags, undefined);
   const { out } = flags;
   if (out === undefined) throw new UsageError('Name a folder for the results with --out <dir>, or add --dry-run.');
+  if (paths.length > 0) checkFirstRun(join(out, CLASS_USE.marker), flags);
   return withFolderLock(out, CLASS_USE, () => runSteps(run, flags, new ClassFolder(out)));
 }
 
@@ -261,7 +264,8 @@ async function grade(
   grading: Pick<GradeClassOptions, 'selection' | 'folder' | 'typekv' | 'dropped'>,
   flags: ClassFlags,
 ): Promise<ClassResults> {
-  const { queue, sandbox } = await openQueue(flags);
+  // This machine needs the sandbox even with a shared queue, because it runs the type check.
+  const { queue, sandbox, refusal } = await openQueue(flags);
   const total = handedIn(found).length;
   const progress = new ClassProgress(total);
   const interrupt = (): void => {
@@ -273,6 +277,7 @@ async function grade(
     ...grading,
     queue: whileSameCode(queue, runningCode()),
     requiresSandbox: flags.requireSandbox,
+    refusal,
     checkTypes: (files) => typeErrorsOf(files, { selection: grading.selection, sandbox }),
     finished: (submission, isKnown) => progress.finished(submission, isKnown),
   });

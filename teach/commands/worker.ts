@@ -8,44 +8,45 @@ import { type OptionRules, always } from '#cli/option-rules';
 import { positiveInteger, workersOption } from '#cli/options';
 import { print, printError } from '#cli/print';
 import { showInTerminal } from '#cli/progress/progress';
+import { QUEUE_RULES, addressWithPassword, queueOption, queuePasswordOption } from '#cli/queue-options';
+import { SANDBOX_RULES, allowNoSandboxOption } from '#cli/sandbox-options';
 import { runningCode } from '#grader/result-cache/running-code';
 import { quantity } from '#kit/quantity';
-import { DEFAULT_LIMITS, missingLimits } from '#teach/class/jobs/grade-process';
+import { DEFAULT_LIMITS } from '#teach/class/jobs/grade-process';
 import { loadQueueWorker } from '#teach/class/jobs/load-redis-queue';
-import { LocalQueue } from '#teach/class/jobs/local-queue';
 import { whileSameCode } from '#teach/class/jobs/same-code-queue';
 import { chooseSandbox } from '#teach/class/jobs/sandbox';
+import { type QueueFlags, localQueue } from '#teach/class/open-queue';
 
-interface WorkerFlags {
-  readonly queue: string;
-  readonly minutes: number;
-  readonly workers?: number;
-  readonly requireSandbox?: boolean;
-}
+type WorkerFlags = QueueFlags & { readonly queue: string };
 
 export function define(command: Command): Action {
   command
-    .requiredOption('--queue <url>', 'the Redis or Valkey server of the class: redis://host:6379')
+    .addOption(queueOption('take jobs from this').makeOptionMandatory())
+    .addOption(queuePasswordOption())
     .option('--minutes <n>', 'the time that one job may take', positiveInteger, DEFAULT_LIMITS.minutes)
     .addOption(workersOption())
-    .option('--require-sandbox', 'do not start if this machine has no sandbox');
+    .addOption(allowNoSandboxOption())
+    .option('--require-sandbox', 'do not start if this machine has no sandbox. This is the default');
   return work;
 }
 
-export const optionRules: OptionRules<WorkerFlags> = always('queue', 'minutes', 'workers', 'requireSandbox');
+export const optionRules: OptionRules<WorkerFlags> = {
+  ...QUEUE_RULES,
+  ...SANDBOX_RULES,
+  ...always('minutes', 'workers'),
+};
 
 /** Takes jobs of `class` and `soak` from a queue, until it is interrupted or the server or this machine fails. */
 async function work(flags: WorkerFlags): Promise<ExitCode> {
-  const { queue, minutes, workers = availableParallelism(), requireSandbox = false } = flags;
+  const { queue, queuePasswordFile, workers = availableParallelism() } = flags;
   const code = runningCode();
   const { QueueWorker } = loadQueueWorker();
-  const sandbox = chooseSandbox(requireSandbox, print);
-  const missing = missingLimits();
-  if (missing !== undefined) print(missing);
-  const local = new LocalQueue(workers, { ...DEFAULT_LIMITS, minutes }, sandbox);
+  const { sandbox, refusal } = chooseSandbox(flags, print);
+  if (refusal !== undefined) throw refusal;
   let done = 0;
-  const worker = await QueueWorker.start(queue, {
-    local: whileSameCode(local, code),
+  const worker = await QueueWorker.start(addressWithPassword(queue, queuePasswordFile), {
+    local: whileSameCode(localQueue(flags, sandbox), code),
     size: workers,
     hasSandbox: sandbox !== undefined,
     report: print,

@@ -61,6 +61,18 @@ test('equal code gets different seeds, which the stored seed repeats and a new f
   expect(new Set(seeds()).size).toBe(4);
 });
 
+test('without the sandbox, stored sheets stay, and a new one is refused before any sheet is replaced', async () => {
+  writeClass({ a: {}, b: {} });
+  await examine();
+  const [refusal, sheets] = [new Error('no sandbox'), read('sheets/a.html')];
+  jest.mocked(openQueue).mockResolvedValue({ queue: { run, close: () => Promise.resolve() } as JobQueue, refusal });
+  expect(await examine()).toBe(EXIT.pass);
+  await expect(examine({ requireSandbox: true })).rejects.toBe(refusal);
+  writeClass({ a: { state: 'missing' }, b: {} }, 'other\ntwo\nthree');
+  await expect(examine()).rejects.toBe(refusal);
+  expect([run.mock.calls.length, read('sheets/a.html')]).toEqual([2, sheets]);
+});
+
 test('a member of a team gets other questions than a partner, even if the first seed gives the same', async () => {
   writeClass({ team: { members: [{ name: 'a' }, { name: 'b' }] } });
   run.mockImplementation(() => examined(sampleExam({ line: run.mock.calls.length <= 2 ? 1 : 2 })));

@@ -14,7 +14,7 @@ import { quantity } from '#kit/quantity';
 import { visibleText } from '#kit/visible-text';
 import { ClassProgress } from '#teach/class/class-progress';
 import { DEFAULT_LIMITS } from '#teach/class/jobs/grade-process';
-import { openQueue } from '#teach/class/open-queue';
+import { checkFirstRun, openQueue } from '#teach/class/open-queue';
 import { hasClassResults, readClassResults } from '#teach/class/read-results';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import { withFolderLock } from '#teach/stored/folder-lock';
@@ -22,7 +22,7 @@ import { withFolderLock } from '#teach/stored/folder-lock';
 import { EXAM_USE, ExamFolder, type SheetOutcome } from './exam-folder';
 import { chosenKeys } from './examinees';
 import { indexPage } from './index-page';
-import { type SheetSettings, prepareSheets } from './prepare-sheets';
+import { type SheetSettings, needsJob, prepareSheets } from './prepare-sheets';
 import { describeScales } from './scales';
 
 /** A student could try all smaller seeds with `--practice`. */
@@ -35,6 +35,7 @@ export async function examineClass(classFolder: string, flags: ExamFlags): Promi
   const chosen = chosenKeys(results.submissions, namesIn(flags.student));
   const { out } = flags;
   if (out === undefined) throw new UsageError('Name a folder for the sheets with --out <dir>.');
+  if (flags.queue === undefined) checkFirstRun(join(out, EXAM_USE.marker), flags);
   return withFolderLock(out, EXAM_USE, () => {
     const parts = selection.parts.map(({ name }) => name);
     const folder = new ExamFolder(out, parts, flags.seed, namesIn(flags.earlier));
@@ -100,7 +101,8 @@ async function prepareRows(
   settings: ExamRun,
   flags: ExamFlags,
 ): Promise<readonly SheetOutcome[]> {
-  const { queue } = await openQueue({ ...flags, minutes: flags.minutes ?? DEFAULT_LIMITS.minutes });
+  const minutes = flags.minutes ?? DEFAULT_LIMITS.minutes;
+  const { queue, refusal } = await openQueue({ ...flags, minutes }, flags.queue === undefined);
   const total = settings.chosen.size;
   print(`Preparing ${quantity(total, 'sheet')}.`);
   const progress = new ClassProgress(total);
@@ -114,6 +116,7 @@ async function prepareRows(
     progress.step(examinee.name, hasRun ? words : undefined);
   };
   const all = { ...settings, queue, finished, requiresSandbox: flags.requireSandbox === true };
+  if (refusal !== undefined && rows.some((row) => needsJob(row, all))) throw refusal;
   const outcomes = await Promise.all(rows.map((row) => prepareSheets(row, all))).finally(() => queue.close());
   return outcomes.flat();
 }

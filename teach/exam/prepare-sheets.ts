@@ -49,6 +49,13 @@ export async function prepareSheets(row: SubmissionResult, settings: SheetSettin
   return outcomes;
 }
 
+/** Whether `prepareSheets` would run a job. It writes nothing. */
+export function needsJob(row: SubmissionResult, settings: SheetSettings): boolean {
+  const preparation = new RowPreparation(row, settings);
+  const isNew = (each: Examinee): boolean => settings.chosen.has(each.key) && !preparation.knownSheet(each);
+  return preparation.notice() === undefined && examineesOf(row).some(isNew);
+}
+
 type Made = Pick<PreparedSheet, 'content' | 'sandboxed'>;
 
 class RowPreparation {
@@ -86,7 +93,7 @@ class RowPreparation {
     const { chosen, folder, finished } = this.settings;
     if (!chosen.has(examinee.key)) return { examinee, sheet: folder.saved(examinee) };
     this.hasRun = false;
-    const sheet = await this.findSheet(examinee, partners);
+    const sheet = this.knownSheet(examinee) ?? (await this.makeSheet(examinee, partners));
     if (typeof sheet === 'string') folder.remove(examinee);
     const outcome =
       typeof sheet === 'string'
@@ -96,8 +103,8 @@ class RowPreparation {
     return outcome;
   }
 
-  /** @returns the sheet, or why the machine has failed */
-  private async findSheet(examinee: Examinee, partners: readonly SheetOutcome[]): Promise<PreparedSheet | string> {
+  /** @returns the stored sheet if it still holds, or why there can be none */
+  knownSheet(examinee: Examinee): PreparedSheet | string | undefined {
     const { folder, requiresSandbox } = this.settings;
     const { state, reason } = this.row;
     const saved = folder.saved(examinee);
@@ -106,14 +113,20 @@ class RowPreparation {
     if (state === 'no verdict') return `The grade has no verdict, so run class again. ${reason}`;
     if (state === 'graded' && this.code.files.size === 0) return 'The graded files are missing, so run class again.';
     const inputs = this.inputsWith(this.completeParts, state);
-    const notice = this.notice();
     // If no code has run for a sheet, it has only a notice, which may no longer hold.
-    const isCurrent = saved?.inputs === inputs && (saved.sandboxed !== undefined || notice !== undefined);
-    if (isAllowed && isCurrent) return saved;
+    const isCurrent = saved?.inputs === inputs && (saved.sandboxed !== undefined || this.notice() !== undefined);
+    return isAllowed && isCurrent ? saved : undefined;
+  }
+
+  /** @returns the sheet, or why the machine has failed */
+  private async makeSheet(examinee: Examinee, partners: readonly SheetOutcome[]): Promise<PreparedSheet | string> {
+    const [inputs, notice] = [this.inputsWith(this.completeParts, this.row.state), this.notice()];
     const made: Made | string =
       notice === undefined ? await this.ask(examinee, partners) : { content: { kind: 'none', reason: notice } };
     const origin = { code: this.inputsWith([]), version: VERSION };
-    return typeof made === 'string' ? made : folder.save(examinee, { inputs, origin, ...made }, this.code);
+    return typeof made === 'string'
+      ? made
+      : this.settings.folder.save(examinee, { inputs, origin, ...made }, this.code);
   }
 
   /** Exam folders store this hash, so its fields and their order never change. */
@@ -133,7 +146,7 @@ class RowPreparation {
   }
 
   /** Why there are no questions, if the results of the class say so already. */
-  private notice(): string | undefined {
+  notice(): string | undefined {
     if (this.row.state === 'missing') return 'No hand-in was found for you, so there is no code to ask about.';
     if (this.row.state !== 'graded') return 'Your hand-in has not been graded yet. Please talk to your instructor.';
     if (this.parts.length > 0) return undefined;

@@ -35,7 +35,7 @@ function write(name: string, text: string): void {
 
 /** The command line that grades the class into the folder `out`. */
 function gradeInto(out: string): string[] {
-  const options = ['--parts', 'lab1', '--test', 'delete', '--seeds', '1'];
+  const options = ['--parts', 'lab1', '--test', 'delete', '--seeds', '1', '--allow-no-sandbox'];
   return ['class', join(folder, 'class'), '--out', join(folder, out), ...options];
 }
 
@@ -77,7 +77,7 @@ test('every submission has a row, and a second run has the same files', async ()
 
 withRedis().test('the workers of a queue write the same files', async () => {
   const server = await RedisServer.start();
-  const worker = startTypekv('worker', '--queue', server.url);
+  const worker = startTypekv('worker', '--queue', server.url, '--allow-no-sandbox');
   try {
     expect((await callTypekv(...gradeInto('second'), '--queue', server.url)).status).toBe(1);
     expect(filesIn('second')).toEqual(filesIn('first'));

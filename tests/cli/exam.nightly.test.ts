@@ -22,7 +22,16 @@ const folder = makeTemporaryFolder('typekv-exam-');
 const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
 
 function examine(out: string, ...words: string[]): Promise<Ended> {
-  return runTypekv('exam', join(folder, 'grades'), '--out', join(folder, out), '--seed', '123456789', ...words);
+  return runTypekv(
+    'exam',
+    join(folder, 'grades'),
+    '--out',
+    join(folder, out),
+    '--seed',
+    '123456789',
+    '--allow-no-sandbox',
+    ...words,
+  );
 }
 
 beforeAll(async () => {
@@ -30,7 +39,8 @@ beforeAll(async () => {
   for (const name of ['student-a', 'student-b'])
     for (const part of ['lab1', 'lab2a'])
       cpSync(join(PROJECT_ROOT, 'reference', part), join(folder, 'class', name, part), { recursive: true });
-  await runTypekv('class', join(folder, 'class'), '--parts', 'lab2aa', '--seeds', '2', '--out', join(folder, 'grades'));
+  const options = ['--parts', 'lab2aa', '--seeds', '2', '--allow-no-sandbox'];
+  await runTypekv('class', join(folder, 'class'), ...options, '--out', join(folder, 'grades'));
   expect(await examine('here')).toMatchObject({ status: EXIT.pass });
 });
 afterAll(() => removeFolder(folder));
@@ -54,7 +64,7 @@ test('each command of a key violates the property that the key names', async () 
 
 withRedis().test('a worker of a queue prepares the same sheet for one student', async () => {
   const server = await RedisServer.start();
-  const worker = startTypekv('worker', '--queue', server.url);
+  const worker = startTypekv('worker', '--queue', server.url, '--allow-no-sandbox');
   try {
     const ended = await examine('there', '--student', 'student-b', '--queue', server.url);
     expect(ended).toMatchObject({ status: EXIT.pass });

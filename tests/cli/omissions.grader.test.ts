@@ -168,7 +168,7 @@ test('a class gets its points, and the instructor reads what is missing', async 
   const words = ['class', join(home, 'class'), '--out', 'out', '--parts', 'lab1', '--test', 'delete', '--seeds', '1'];
   const failing: FunctionOfFile[] = [SHRINKING, STORY, ['harness/report/html/page.ts', 'renderReport']];
   // Without programs on the path there is no sandbox, in which the injector would be missing.
-  const { child, cwd } = start(failing, words, { env: { PATH: home } });
+  const { child, cwd } = start(failing, [...words, '--allow-no-sandbox'], { env: { PATH: home } });
   const { status } = await ended(child);
   const { submissions } = JSON.parse(readFileSync(join(cwd, 'out', 'class.json'), 'utf8')) as ClassResults;
   const unexplained = expect.stringContaining(lineAbout('the shrinking, the story, the report'));

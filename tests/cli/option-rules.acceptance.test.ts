@@ -98,6 +98,13 @@ test.each([
   'parts --check --json',
   'soak --part lab1 --queue redis://127.0.0.1 --workers 2',
   'class a --queue redis://127.0.0.1 --minutes 2',
+  'class a --queue-password-file password',
+  'soak lab1 --queue-password-file password',
+  'exam a --queue-password-file password',
+  'class a --require-sandbox --allow-no-sandbox',
+  'exam a --require-sandbox --allow-no-sandbox',
+  'exam --practice --allow-no-sandbox',
+  'worker --queue redis://127.0.0.1 --require-sandbox --allow-no-sandbox',
   'gradescope --out a.zip --assignment a',
   'pack --out a.tgz --reveal lab1',
   'lab new gossip --seeds 2',
@@ -118,6 +125,7 @@ test.each([
   'grade --seed 1 --seeds 1 --seed-base 1 --in-process --workers 1 --fresh --no-type-check',
   'grade --replay FILE --seed 3',
   'class a --dry-run --out results --seeds 2',
+  'worker --queue redis://127.0.0.1 --require-sandbox',
 ])('the rules accept %s', async (line) => {
   expect(await parse(line)).toBeDefined();
 });

@@ -101,13 +101,33 @@ test('class makes no guess if the course file switches guesses off', async () =>
     // `guesser.acceptance.test.ts` shows that this bug gets a guess.
     'class/cy/lab1/raw-api.ts': code.replace('pairs.length < request.limit', 'pairs.length <= request.limit'),
   });
-  await callTypekv('class', join(home, 'class'), '--course', file, '--out', join(home, 'out'), '--seeds', '1');
+  await callTypekv(
+    'class',
+    '--allow-no-sandbox',
+    join(home, 'class'),
+    '--course',
+    file,
+    '--out',
+    join(home, 'out'),
+    '--seeds',
+    '1',
+  );
   expect(read('no-guesses', 'out', 'submissions', 'cy', 'reports', 'lab1-scan-bounds-1.txt')).not.toContain('A guess');
 });
 
 test('class counts public and hidden tests, and gives students no source or command of a hidden one', async () => {
   const out = join(folder, 'out');
-  const ended = await callTypekv('class', join(folder, 'class'), '--course', course, '--out', out, '--seeds', '1');
+  const ended = await callTypekv(
+    'class',
+    '--allow-no-sandbox',
+    join(folder, 'class'),
+    '--course',
+    course,
+    '--out',
+    out,
+    '--seeds',
+    '1',
+  );
   expect(ended).toMatchObject({ status: EXIT.pass });
   const { possible, submissions } = JSON.parse(read('out', 'class.json')) as ClassResults;
   expect([possible, submissions[0]!.earned]).toEqual([112, 112]);
@@ -175,7 +195,17 @@ describe("a test that the instructor's solution fails", () => {
   test('leaves a class without grades, except while it is dropped', async () => {
     const grade = async (more: string) => {
       writeFileSync(file, courseFile(more));
-      const ended = await callTypekv('class', join(home, 'class'), '--course', file, '--out', out, '--workers', '1');
+      const ended = await callTypekv(
+        'class',
+        '--allow-no-sandbox',
+        join(home, 'class'),
+        '--course',
+        file,
+        '--out',
+        out,
+        '--workers',
+        '1',
+      );
       expect(ended.stdout).toMatch(NOTICE);
       expect(read('wrong', 'out', 'class.json')).not.toMatch(new RegExp(`${SECRET}|more\\.ts`));
       return [ended.status, (JSON.parse(read('wrong', 'out', 'class.json')) as ClassResults).submissions[0]];

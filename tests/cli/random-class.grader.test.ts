@@ -84,7 +84,10 @@ test('the points of a row are those of `grade` in the project of the student', a
   const plan = fc.sample(classPlans.filter(isMixed), { seed: 1, numRuns: 1 })[0]!;
   const options = ['--test', 'put-then-get', '--seeds', '1', '--workers', '1'];
   const out = join(folder, 'grades');
-  expect((await runTypekv('class', writeDownload(plan), '--parts', 'lab1', '--out', out, ...options)).status).toBe(1);
+  expect(
+    (await runTypekv('class', '--allow-no-sandbox', writeDownload(plan), '--parts', 'lab1', '--out', out, ...options))
+      .status,
+  ).toBe(1);
   const { submissions } = JSON.parse(readFileSync(join(out, 'class.json'), 'utf8')) as ClassResults;
   for (const student of plan.students.filter(({ handIn }) => handIn.fatal === undefined)) {
     const project = join(folder, student.id);

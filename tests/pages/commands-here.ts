@@ -61,7 +61,7 @@ export class CommandsHere {
   }
 }
 
-/** The options whose defaults would take long, or reach outside of the test: its ports, and the checkout's `labs/`. */
+/** The options whose defaults would take long, or depend on more than the test: ports, `labs/` and bubblewrap. */
 function defaults(name: string, words: string, folder: string): string[] {
   const startsCluster = name === 'cluster' && /^(?: --| join|\s*$)/.test(words);
   const directory = resolve(folder, /--directory (\S+)/.exec(words)?.[1] ?? '.cluster');
@@ -71,6 +71,7 @@ function defaults(name: string, words: string, folder: string): string[] {
     name === 'serve' && '--listen 127.0.0.1:20160',
     name === 'sql' && '--port 4000',
     name === 'class' && !words.includes('--course') && '--test put-then-get',
+    (name === 'class' || (name === 'exam' && !words.includes('--practice'))) && '--allow-no-sandbox',
     name === 'lab' && words.startsWith(' check') && '--seeds 5',
     name === 'kv' && '--timeout 60',
   ];

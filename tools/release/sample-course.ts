@@ -16,9 +16,9 @@ const SETTINGS = '--course course.yml --roster roster.csv';
 
 /** The commands of the course. They run in its folder, and `class` also needs the hand-ins. */
 export const COURSE_COMMANDS = {
-  class: `class ${SETTINGS} --seeds 1 --workers 1 --out grades`.split(' '),
+  class: `class ${SETTINGS} --seeds 1 --workers 1 --allow-no-sandbox --out grades`.split(' '),
   term: `term grades ${SETTINGS} --out term`.split(' '),
-  exam: 'exam grades --parts lab4a --seed 4815162342 --workers 1 --out exam'.split(' '),
+  exam: 'exam grades --parts lab4a --seed 4815162342 --workers 1 --allow-no-sandbox --out exam'.split(' '),
 };
 
 /** The lab has a private type of messages, because its stubs depend on the release. */

@@ -35,7 +35,8 @@ export async function sampleGrades(typekv: CheckoutProgram, folder: string): Pro
   const test = ['--test', FAILING_TEST];
   await typekv.run(['grade', 'lab1', ...test, ...solution, ...formats, '--report', at('reports')], EXIT.failed);
   await typekv.run(['soak', '--part', 'lab1', ...solution, '--json', at('soak')], EXIT.failed);
-  await typekv.run(['class', at('ada'), '--parts', 'lab1', ...test, '--workers', '1', '--out', at('class')]);
+  const options = [...test, '--workers', '1', '--allow-no-sandbox'];
+  await typekv.run(['class', at('ada'), '--parts', 'lab1', ...options, '--out', at('class')]);
   return {
     'grade --json': jsonFields(readJson(at('json'))),
     'grade --gradescope': jsonFields(readJson(at('gradescope'))),

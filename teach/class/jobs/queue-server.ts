@@ -11,7 +11,10 @@ const PROBE_KEY = 'typekv-probe';
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/\bOOM\b/, 'is full: raise its maxmemory'],
   [/\bREADONLY\b/, 'is a read-only replica: use the address of the primary'],
-  [/\b(?:WRONGPASS|NOAUTH)\b/, 'refuses the login: check the password in redis://:PASSWORD@HOST:6379'],
+  [
+    /\b(?:WRONGPASS|NOAUTH)\b/,
+    'refuses the login: check the user in --queue, and the password in --queue-password-file',
+  ],
 ];
 
 /**
@@ -29,11 +32,6 @@ export class QueueServer {
 
   /** @throws UsageError if there is no server at this address, or if it cannot be used */
   static async connect(url: string): Promise<QueueServer> {
-    if (!isAddress(url))
-      throw new UsageError(
-        '--queue: expected the address of a Redis or Valkey server, such as redis://localhost:6379. ' +
-          'In a password, write special characters with percent-encoding: %23 for #.',
-      );
     const server = new QueueServer(url);
     try {
       await server.redis.connect();
@@ -50,9 +48,9 @@ export class QueueServer {
     return server;
   }
 
-  /** Rejects unless the server accepts a write. */
-  async probe(): Promise<void> {
-    await this.redis.set(PROBE_KEY, '', 'EX', 10);
+  /** Rejects unless the server accepts a write. The keys that it writes expire after 10 s. */
+  async probe(keys: readonly string[] = [PROBE_KEY]): Promise<void> {
+    for (const key of keys) await this.redis.set(key, '', 'EX', 10);
   }
 
   /** Another connection, whose commands wait while the server is away, as BullMQ's workers require. */
@@ -86,16 +84,4 @@ export class QueueServer {
 
 export function isFull(error: unknown): boolean {
   return /\bOOM\b/.test((error as Error).message);
-}
-
-/** With an unescaped `/`, `?` or `#` in the password, a part of the password would be taken for the host. */
-function isAddress(text: string): boolean {
-  try {
-    const { protocol, hostname, username, password, pathname, search, hash } = new URL(text);
-    // This throws for a `%` without digits.
-    decodeURIComponent(username + password);
-    return /^rediss?:$/.test(protocol) && hostname !== '' && /^\/?\d*$/.test(pathname) && !/[@#]/.test(search + hash);
-  } catch {
-    return false;
-  }
 }

@@ -6,7 +6,7 @@ import type { Redis } from 'ioredis';
 import type { Job, JobQueue } from './job';
 import { KILLS_MAX } from './local-queue';
 import { QueueServer } from './queue-server';
-import { DATA_LOST, pack, queueName, resultsKey, unpackValue } from './redis';
+import { DATA_LOST, heartbeatKey, pack, queueName, resultsKey, unpackValue } from './redis';
 import { ObstacleWait } from './wait';
 
 export interface QueueWorkerOptions {
@@ -101,9 +101,9 @@ export class QueueWorker {
   private async watchServer(): Promise<void> {
     const { report } = this.options;
     const wait = new ObstacleWait({ limitMs: SERVER_WAIT_MS, ended: "The queue's server works again.", report });
+    const heartbeats = this.workers.map(({ name }) => heartbeatKey(name));
     for (;;) {
-      await sleep(RETRY_MS, undefined, { ref: false });
-      const probeError = await this.server.probe().catch((error: unknown) => error);
+      const probeError = await this.server.probe(heartbeats).catch((error: unknown) => error);
       if (this.isClosed) return;
       const error = probeError ?? this.refusal;
       this.refusal = undefined;
@@ -111,6 +111,7 @@ export class QueueWorker {
       if (error === undefined) wait.clear();
       const reason = error === undefined ? undefined : wait.blocked(this.server.describe(error));
       if (reason !== undefined) return this.giveUp(`${reason} Start the worker again when the server works.`);
+      await sleep(RETRY_MS, undefined, { ref: false });
     }
   }
 

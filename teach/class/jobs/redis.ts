@@ -25,6 +25,11 @@ export function resultsKey(queue: string, jobId: string): string {
   return `${queue}:results:${jobId}`;
 }
 
+/** The Redis key that the workers of a queue write every second. Not every server lets us list its clients. */
+export function heartbeatKey(queue: string): string {
+  return `${queue}:heartbeat`;
+}
+
 export function pack(value: unknown): Buffer {
   return gzipSync(JSON.stringify(value));
 }

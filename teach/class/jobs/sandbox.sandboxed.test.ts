@@ -36,10 +36,16 @@ test('the sandbox shows the program and the libraries of Node, but not their fol
   expect(hidden.filter((path) => shown.some((folder) => join(path, '/').startsWith(join(folder, '/'))))).toEqual([]);
 });
 
-test('without a sandbox, a command prints one line, or refuses if the sandbox is required', () => {
-  const found = { problem: 'bubblewrap is not installed.' };
+test('without a sandbox, jobs are refused with advice, unless the option allows them', () => {
+  const found = { problem: 'bubblewrap is not installed.', advice: ['Install it.'] };
   const warn = jest.fn();
-  expect(chooseSandbox(false, warn, found)).toBeUndefined();
-  expect(() => chooseSandbox(true, warn, found)).toThrow(/--require-sandbox.*not installed/);
+  expect(chooseSandbox({}, warn, found).refusal?.message).toMatch(/installed.\nInstall it.\n.* add --allow-no-sandbox/);
+  expect(chooseSandbox({ requireSandbox: true }, warn, found).refusal?.message).toContain('replace --require-sandbox');
+  expect(chooseSandbox({ allowNoSandbox: true }, warn, found)).toEqual({});
   expect(warn.mock.calls).toEqual([[expect.stringContaining('continues without a sandbox')]]);
+});
+
+test('a machine that has the sandbox uses it, even with --allow-no-sandbox', () => {
+  const sandbox = { wrap: () => [] };
+  expect(chooseSandbox({ allowNoSandbox: true }, jest.fn(), { sandbox })).toEqual({ sandbox });
 });

@@ -2,11 +2,13 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, realpathSync } from 'node:fs';
 import { isAbsolute, join, normalize } from 'node:path';
 
+import type { SandboxFlags } from '#cli/sandbox-options';
 import { type System, THIS_SYSTEM } from '#server/system/system';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { isBelow } from '#server/system/paths';
+import { sandboxAdvice } from '#server/system/sandbox-advice';
 
 import { packageFolders } from './package-folders';
 
@@ -136,45 +138,43 @@ function readOnly(path: string): readonly string[] {
   return existsSync(path) ? ['--ro-bind', realpathSync(path), path] : [];
 }
 
-/** The sandbox of this machine, or a sentence that says why there is none. */
+/** The sandbox of this machine, or a sentence that says why there is none, and the lines that say how to get it. */
 export type FoundSandbox =
-  | { readonly sandbox: Sandbox; readonly problem?: undefined }
-  | { readonly sandbox?: undefined; readonly problem: string };
-
-const REMEDY = 'See "The sandbox" in docs/instructor-commands.md.';
+  | { readonly sandbox: Sandbox; readonly problem?: undefined; readonly advice?: undefined }
+  | { readonly sandbox?: undefined; readonly problem: string; readonly advice: readonly string[] };
 
 /**
- * The sandbox for a command, or `undefined` if it continues without one.
- *
- * @param warn gets one line if there is no sandbox
- * @throws UsageError if there is no sandbox, but one is required
+ * @param warn gets one line if the user has allowed jobs without the sandbox, and there is none
+ * @returns the sandbox, if there is one. With a `refusal`, no job may run on this machine
  */
 export function chooseSandbox(
-  isRequired: boolean,
+  { allowNoSandbox, requireSandbox }: SandboxFlags,
   warn: (line: string) => void,
-  { sandbox, problem }: FoundSandbox = findSandbox(),
-): Sandbox | undefined {
-  if (problem === undefined) return sandbox;
-  if (isRequired) throw new UsageError(`--require-sandbox: this machine has no sandbox. ${problem} ${REMEDY}`);
-  warn(`${problem} So this machine continues without a sandbox. ${REMEDY}`);
-  return undefined;
+  { sandbox, problem, advice }: FoundSandbox = findSandbox(),
+): { sandbox?: Sandbox; refusal?: UsageError } {
+  if (problem === undefined) return { sandbox };
+  if (allowNoSandbox === true) {
+    warn(`${problem} So this machine continues without a sandbox.`);
+    return {};
+  }
+  const change = requireSandbox === true ? 'replace --require-sandbox with' : 'add';
+  const risk = `To accept the risk that a submission reads or changes your files, ${change} --allow-no-sandbox.`;
+  return { refusal: new UsageError([`Students' code needs a sandbox, but ${problem}`, ...advice, risk].join('\n')) };
 }
 
-/**
- * Finds a working sandbox by running a program in it: bubblewrap may be installed but forbidden, as in many containers.
- */
+/** Runs a program in the sandbox, because bubblewrap may be installed but forbidden, as in many containers. */
 export function findSandbox(system: System = THIS_SYSTEM): FoundSandbox {
   const reason = system.whyNot('sandbox');
-  if (reason !== undefined) return { problem: `${reason}.` };
+  if (reason !== undefined) return { problem: `${reason}.`, advice: sandboxAdvice(system, false) };
   const folder = makeTemporaryFolder('typekv-sandbox-');
   mkdirSync(join(folder, 'labs'));
   const sandbox = bubblewrap();
   const [program, ...words] = sandbox.wrap(folder, [process.execPath, '--version']);
   const { error, status, stderr } = spawnSync(program!, words, { encoding: 'utf8', ...TIMEOUT });
   discardFiles(folder);
-  if (error?.message.endsWith('ENOENT') === true) return { problem: 'bubblewrap is not installed.' };
-  if (error !== undefined) return { problem: `bubblewrap cannot start: ${error.message}.` };
-  return status === 0
-    ? { sandbox }
-    : { problem: `bubblewrap does not work here: ${stderr.trim().split('\n').at(-1)}.` };
+  if (status === 0) return { sandbox };
+  if (error?.message.endsWith('ENOENT') === true)
+    return { problem: 'bubblewrap is not installed.', advice: sandboxAdvice(system, false) };
+  const cause = error?.message ?? stderr.trim().split('\n').at(-1);
+  return { problem: `bubblewrap does not work here: ${cause}.`, advice: sandboxAdvice(system, true) };
 }

@@ -156,12 +156,20 @@ withRedis().describe('a shared queue', () => {
     await Promise.all([second.close(), worker.close(), without.close()]);
   });
 
+  test('a missing worker is noticed even if the server does not list its clients', async () => {
+    server.command('acl', 'setuser', 'default', '-client|list');
+    const without = await startWorker();
+    const strict = await SharedQueue.connect(server.url, { report, requiresSandbox: true, workerWaitMs: 0 });
+    const end = await Promise.race([strict.run(job('a')), sleep(10_000, 'still waiting', { ref: false })]);
+    await Promise.all([strict.close(), without.close()]);
+    expect(end).toEqual({ kind: 'failed', reason: expect.stringMatching(/No worker.*--allow-no-sandbox/) });
+  });
+
   test('an unusable server is named with the reason, and without the password', async () => {
     const connect = (password: string): Promise<SharedQueue> =>
       SharedQueue.connect(server.url.replace('//', `//:${password}@`), { report, serverWaitMs: 0 });
     server.command('config', 'set', 'requirepass', 'right');
     await expect(connect('secret')).rejects.toThrow(/^(?!.*secret).*refuses the login/);
-    await expect(connect('secret%')).rejects.toThrow(/^(?!.*secret).*percent-encoding/);
     const impatient = await connect('right');
     server.stop();
     expect(await impatient.run(job('a'))).toEqual({

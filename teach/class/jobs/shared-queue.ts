@@ -7,7 +7,7 @@ import { quantity } from '#kit/quantity';
 import type { FailedEnd, Job, JobEnd, JobQueue } from './job';
 import { KILLED_TOO_OFTEN } from './local-queue';
 import { QueueServer, isFull } from './queue-server';
-import { DATA_LOST, pack, queueName, resultsKey, unpackValue } from './redis';
+import { DATA_LOST, heartbeatKey, pack, queueName, resultsKey, unpackValue } from './redis';
 import { ObstacleWait } from './wait';
 
 export interface SharedQueueOptions {
@@ -23,10 +23,11 @@ export interface SharedQueueOptions {
 
 const POLL_MS = 500;
 /** Workers need a moment to connect again after a restart of the server. */
-const RECONNECT_MS = 3_000;
+const RECONNECT_MS = 4_000;
 /** A job that the server loses this often will probably be lost again. */
 const LOSSES_MAX = 5;
 const LOSS_ADVICE = 'The server must keep its data: set its maxmemory-policy to noeviction.';
+const SANDBOX_ADVICE = 'A worker without a sandbox gets jobs only if this command has --allow-no-sandbox, too. ';
 
 /** Matches BullMQ's failure reason for a job whose workers died repeatedly. */
 const STALLED = /stalled more than/;
@@ -184,18 +185,13 @@ export class SharedQueue implements JobQueue {
   }
 
   private async checkWorkers(): Promise<void> {
-    if (this.open.size === 0 || (await this.mayHaveWorker())) return this.workerWait.clear();
+    const hasWorker = (await this.server.redis.exists(heartbeatKey(this.queue.name))) > 0;
+    if (this.open.size === 0 || hasWorker) return this.workerWait.clear();
+    const [sandbox, others] = this.options.requiresSandbox === true ? [' and a sandbox', SANDBOX_ADVICE] : ['', ''];
     const obstacle =
-      `No worker with this version of TypeKV${this.options.requiresSandbox === true ? ' and a sandbox' : ''} is ` +
-      'connected. Start one on each machine, with the same URL: npx typekv worker --queue URL.';
+      `No worker with this version of TypeKV${sandbox} is connected. ${others}` +
+      'Start one on each machine, with the same URL: npx typekv worker --queue URL.';
     await this.giveUp(this.workerWait.blocked(obstacle));
-  }
-
-  private async mayHaveWorker(): Promise<boolean> {
-    const workers = await this.queue.getWorkers().catch(() => undefined);
-    // The list has the clients of all databases. Some servers refuse to list them, or do not name their database.
-    const own = this.server.redis.options.db ?? 0;
-    return workers?.some(({ db }) => db === undefined || Number(db) === Number(own)) ?? true;
   }
 
   /** Fails all open jobs, if there is a reason. */

@@ -37,7 +37,10 @@ async function run({ files, options }: GradeJob): Promise<object> {
   return { kind: 'graded', results, reports: [] };
 }
 
-replaceModule('#teach/class/open-queue', { openQueue: async () => ({ queue: { run, close: async () => {} } }) });
+replaceModule('#teach/class/open-queue', {
+  checkFirstRun() {},
+  openQueue: async () => ({ queue: { run, close: async () => {} } }),
+});
 replaceModule('#teach/class/type-errors', { typeErrorsOf: async () => new Map() });
 replaceModule('#cli/pack/stub-texts', { stubTexts: async () => new Map() });
 replaceModule('#grader/output/html-bundle', { htmlBundle: () => '' });

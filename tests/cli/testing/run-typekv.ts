@@ -73,6 +73,16 @@ export function ended(child: ChildProcess): Promise<Ended> {
   );
 }
 
+/** Resolves with the output of a process as soon as it matches, or when the process has ended. */
+export function untilPrinted(child: ChildProcess, pattern: RegExp): Promise<string> {
+  let output = '';
+  return new Promise((resolve) => {
+    for (const stream of [child.stdout!, child.stderr!])
+      stream.on('data', (chunk: Buffer) => pattern.test((output += chunk.toString())) && resolve(output));
+    child.on('close', () => resolve(output));
+  });
+}
+
 /**
  * The environment without npm's variables, because the tests may themselves run under npm. Only the registry settings
  * are kept.
