@@ -26,13 +26,14 @@ function readCacheFile(file) {
  * Writes a cache file, if that is possible. It does not wait for a busy file, because compiling again is faster.
  * @param {string} file
  * @param {string | Uint8Array} content
+ * @param {number} [mode] the permissions. Default: those of any new file
  */
-function writeCacheFile(file, content) {
+function writeCacheFile(file, content, mode) {
   const unfinished = `${file}.${process.pid}`;
   try {
     mkdirSync(path.dirname(file), { recursive: true });
     // Write to a temporary file and rename it, so that concurrent processes do not mix their contents.
-    writeFileSync(unfinished, content);
+    writeFileSync(unfinished, content, { mode });
     renameSync(unfinished, file);
   } catch {
     try {
@@ -59,11 +60,12 @@ function readCheckedFile(file, seed) {
  * @param {string} file
  * @param {number} seed
  * @param {Buffer} content
+ * @param {number} [mode]
  */
-function writeCheckedFile(file, seed, content) {
+function writeCheckedFile(file, seed, content, mode) {
   const checksum = Buffer.alloc(CHECKSUM_BYTES);
   checksum.writeUInt32LE(crc32(content, seed));
-  writeCacheFile(file, Buffer.concat([checksum, content]));
+  writeCacheFile(file, Buffer.concat([checksum, content]), mode);
 }
 
 /**
@@ -80,9 +82,10 @@ function readKeyedText(file, key) {
  * @param {string} file
  * @param {string} key
  * @param {string} text
+ * @param {number} [mode]
  */
-function writeKeyedText(file, key, text) {
-  writeCheckedFile(file, 0, Buffer.from(key + text));
+function writeKeyedText(file, key, text, mode) {
+  writeCheckedFile(file, 0, Buffer.from(key + text), mode);
 }
 
 module.exports = { readCacheFile, readCheckedFile, readKeyedText, writeCheckedFile, writeKeyedText };

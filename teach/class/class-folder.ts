@@ -14,7 +14,7 @@ import { unlistedFiles } from '#teach/stored/convert-class';
 import { type FolderUse, refuseForeignFolder } from '#teach/stored/folder-lock';
 import { DamagedFile, readStoredJson, writeWhole } from '#teach/stored/stored-files';
 
-import { moveAside, removeFiles, syncFoldersOf } from './own-files';
+import { moveAside, readHashes, recordPaths, releasePaths, removeFiles, syncFoldersOf } from './own-files';
 import { CLASS_FILE, FINISHED, readClassFile, recordPath } from './read-results';
 import type { ClassTimes, SubmissionResult, SubmissionTimes } from './results';
 import type { SubmissionHead } from './submission-result';
@@ -59,9 +59,11 @@ export interface StagedRun {
 
 /** The staging folder, inside of `FINISHED`. It has a folder and a record per submission. */
 const STAGED = '_staged';
-/** Matches the files that each run makes from `class.json` after its commit. */
-const VIEW = /^(?:(?:index|similar)\.html|class\.csv)$/;
-const UPLOAD = /^(?:import-(?:canvas|moodle|blackboard|brightspace)\.csv|feedback-(?:canvas|moodle|brightspace)\.zip)$/;
+/** The files that a run can make from `class.json` after its commit, beside the page of each submission. */
+const VIEWS = [
+  ...['index.html', 'similar.html', 'class.csv', 'import-blackboard.csv'],
+  ...['canvas', 'moodle', 'brightspace'].flatMap((platform) => [`import-${platform}.csv`, `feedback-${platform}.zip`]),
+];
 const TIMES_FILE = 'times.json';
 
 export const CLASS_USE: FolderUse = { command: 'class', marker: FINISHED };
@@ -82,6 +84,7 @@ export class ClassFolder {
   /** @throws DamagedFile if `writeClass` would meet one */
   check(): void {
     readTimes(this.path);
+    readHashes(this.path);
     for (const name of listNames(join(this.path, FINISHED)))
       if (name.endsWith('.files.json')) writtenFiles(this.path, basename(name, '.files.json'));
   }
@@ -194,10 +197,12 @@ export class ClassFolder {
   writeClass(results: StoredResults, staged: StagedRun = this.stagedRun()): void {
     const rows = new Map(results.submissions.map((row) => [row.key, row]));
     const file = join(this.path, CLASS_FILE);
-    for (const name of listNames(this.path))
-      if (VIEW.test(name) || UPLOAD.test(name)) removeIfExists(join(this.path, name));
+    const earlier = readClassFile(file)?.submissions ?? [];
+    const replaced = [...earlier.filter(({ key }) => !rows.has(key)), ...staged.submissions];
+    releasePaths(this.path, this.ownPaths([...replaced, ...rows.values()], replaced));
+    for (const name of VIEWS) removeIfExists(join(this.path, name));
     makeFolder(join(this.path, 'submissions'));
-    for (const before of readClassFile(file)?.submissions ?? []) {
+    for (const before of earlier) {
       const after = rows.get(before.key);
       if (after === undefined) this.install({ key: before.key, files: { filesHash: null, names: [] } });
       else if (asJson(before) !== asJson(after)) removeIfExists(join(this.path, before.folder, 'index.html'));
@@ -213,6 +218,19 @@ export class ClassFolder {
     if (times === undefined) return;
     const submissions = Object.fromEntries(Object.entries(times.submissions).filter(([key]) => rows.has(key)));
     writeWhole(join(this.path, TIMES_FILE), asJson({ ...times, submissions }));
+  }
+
+  /** Call it when the views are written, so that the next run can tell what the staff has changed. */
+  recordFiles({ submissions }: StoredResults): void {
+    recordPaths(this.path, this.ownPaths(submissions, submissions));
+  }
+
+  /** The views, the pages of some rows, and the other files of some. */
+  private ownPaths(withPage: readonly { key: string }[], withFiles: readonly { key: string }[]): string[] {
+    const filesIn = (key: string, folder: string): string[] =>
+      writtenNames(this.path, { key, folder }).map((name) => `${folder}/${name}`);
+    const pages = withPage.map(({ key }) => `submissions/${key}/index.html`);
+    return [...VIEWS, ...pages, ...withFiles.flatMap(({ key }) => filesIn(key, `submissions/${key}`))];
   }
 
   /** Saves something for later runs. See `readRecord`. */

@@ -247,7 +247,9 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
   const stubs = await stubTexts(course);
   writeViews(folder.path, results, { course, stubs, earlier, changed, earlierTerms: terms.code });
   const summary = withRemarks(gradeSummary(results, join(folder.path, 'index.html'), graded.submissions), remarks);
-  return conclude(writeGradebook(summary, found, results, folder.path));
+  const withImport = writeGradebook(summary, found, results, folder.path);
+  folder.recordFiles(results);
+  return conclude(withImport);
 }
 
 function printChanges(changes: readonly SubmissionChange[]): void {

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 
@@ -41,4 +41,17 @@ test('a holder on another machine is named, and the advice frees the folder', as
   await expect(lock()).rejects.toThrow(`delete ${join(out, HOLDER_FILE)},`);
   removeFile(join(out, HOLDER_FILE));
   expect(await lock()).toBe('done');
+});
+
+test.each(['grades/lab1', 'lab1/', 'lab1/.'])('only its owner can enter the new folder %s', async (name) => {
+  const modeOf = (folder: string): number => statSync(folder).mode & 0o777;
+  const modeWhileLocked = (folder: string): Promise<number> =>
+    withFolderLock(folder, { command: 'exam', marker: 'exam.json' }, () => modeOf(folder));
+  // A temporary folder has the mode 700, except on Windows, which has no such modes.
+  const privateMode = modeOf(out);
+  expect(await modeWhileLocked(`${out}/${name}`)).toBe(privateMode);
+
+  chmodSync(`${out}/${name}`, 0o770);
+  const shared = modeOf(`${out}/${name}`);
+  expect(await modeWhileLocked(`${out}/${name}`)).toBe(shared);
 });

@@ -1,7 +1,7 @@
 /** Lets one command at a time write a folder of results. A file beside the lock names its holder. */
 import { existsSync } from 'node:fs';
 import { hostname, userInfo } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { print } from '#cli/print';
@@ -14,6 +14,7 @@ import { type ProcessLock, takeLock } from '#server/leveldb/process-lock';
 import { discardFiles, realPath } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
 import { makeFolder } from '#server/system/make-folder';
+import { makePrivateFolder } from '#server/system/private-files';
 
 import { DamagedFile, readStoredJson, unfinishedName, writeWhole } from './stored-files';
 
@@ -49,7 +50,7 @@ export function refuseForeignFolder(out: string, { marker }: FolderUse): void {
 }
 
 /**
- * Creates the folder if necessary, and runs `work` while no other command writes it.
+ * Creates the folder if necessary, only for its owner, and runs `work` while no other command writes it.
  * @throws UsageError if another command uses the folder, or if it has other files
  */
 export async function withFolderLock<Result>(
@@ -60,6 +61,7 @@ export async function withFolderLock<Result>(
   const folder = join(out, LOCK_FOLDER);
   // A foreign folder must stay unchanged.
   if (!existsSync(folder)) refuseForeignFolder(out, use);
+  makePrivateFolder(resolve(out));
   makeFolder(folder);
   const lock = await lockResults(out, folder);
   try {

@@ -1,4 +1,4 @@
-import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -32,4 +32,13 @@ test('a damaged text is not read', () => {
   });
   rmSync(file);
   expect(read).toEqual([]);
+});
+
+test("other users cannot read a stored text, which may be a student's solution", () => {
+  const name = `private-files-test-${process.pid}`;
+  const file = join(__dirname, '..', '..', '..', '.cache', 'solution-code', name);
+  new CompiledFiles().write(name, 'text');
+  const { mode } = statSync(file);
+  rmSync(file);
+  expect(mode & 0o777).toBe(process.platform === 'win32' ? 0o666 : 0o600);
 });

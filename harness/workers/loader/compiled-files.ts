@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { readCacheFile, readKeyedText, writeKeyedText } from '#harness/typescript/cache-file';
 import type { TextStore } from '#harness/workers/loader/source-cache';
 import { treeFiles } from '#server/system/list-files';
+import { PRIVATE_FILE_MODE } from '#server/system/private-files';
 
 const ROOT = join(__dirname, '..', '..', '..');
 const FOLDER = join(ROOT, '.cache', 'solution-code');
@@ -31,8 +32,8 @@ export class CompiledFiles implements TextStore {
     return readKeyedText(join(FOLDER, name), this.key);
   }
 
-  /** Stores a text, or does nothing if the checkout is not writable. */
+  /** Stores a text, or does nothing if the checkout is not writable. It is private, because it has a solution. */
   write(name: string, text: string): void {
-    writeKeyedText(join(FOLDER, name), this.key, text);
+    writeKeyedText(join(FOLDER, name), this.key, text, PRIVATE_FILE_MODE);
   }
 }
