@@ -114,7 +114,12 @@ export class Setting {
   /** The items of a list. A single value is a list of one. */
   items(): readonly Setting[] {
     if (!isSeq(this.node)) return [this];
-    return this.node.items.map((item) => this.child(this.key, item, item));
+    const items = this.node.items.map((item) => this.child(this.key, item, item));
+    // In `[lab1: 12,5]`, the first item is a map without braces, and the second is the rest of its value.
+    const isPair = (item?: Setting): boolean => item?.isMap === true && !'{*'.includes(this.source.text[item.offset]!);
+    const rest = items.find(({ node }, i) => isScalar(node) && isPair(items[i - 1]));
+    if (this.node.flow === true && rest !== undefined) this.refuseComma('value', rest.text());
+    return items;
   }
 
   /** The values of a map whose keys the user chooses. */
@@ -124,12 +129,10 @@ export class Setting {
       this.child(this.child(this.key, key, key).text(), key, value),
     );
     for (const [i, entry] of entries.entries()) {
-      const previous = entries[i - 1];
-      if (this.node.flow === true && entry.node === null && previous !== undefined && isScalar(previous.node))
-        previous.refuse(
-          `inside { }, a comma ends the value, so '${entry.key}' is not part of it. ` +
-            'Write a number with a point, as in 12.5, and put a text in quotes.',
-        );
+      if (this.node.flow === true && entry.node === null) {
+        if (isScalar(entries[i - 1]?.node)) entries[i - 1]!.refuseComma('value', entry.key);
+        if (entries[i + 1]?.isMap === true) entry.refuseComma('key', entries[i + 1]!.key);
+      }
       const first = entries.find(({ key }) => key === entry.key)!;
       if (first !== entry) entry.refuse(`this key is also at ${first.place}. Keep one of them.`);
     }
@@ -140,8 +143,15 @@ export class Setting {
   fields<const Key extends string>(keys: readonly Key[]): Partial<Record<Key, Setting>> {
     const entries = this.entries();
     const unknown = entries.find(({ key }) => !keys.includes(key as Key));
-    unknown?.refuse(`unknown key. ${suggest(unknown.key, keys)}`);
+    const followsText = /[a-z], *$/i.test(this.source.text.slice(0, unknown?.offset ?? 0));
+    const hint = followsText ? ' If it belongs to the text before the comma, put that text in quotes.' : '';
+    unknown?.refuse(`unknown key. ${suggest(unknown.key, keys)}${hint}`);
     return Object.fromEntries(entries.map((entry) => [entry.key, entry])) as Partial<Record<Key, Setting>>;
+  }
+
+  private refuseComma(what: 'key' | 'value', rest: string): never {
+    const advice = 'Write a number with a point, as in 12.5, and put a text in quotes.';
+    this.refuse(`inside { } and [ ], a comma ends the ${what}, so '${rest}' is not part of it. ${advice}`);
   }
 
   private child(key: string, at: ParsedNode, node: ParsedNode | null): Setting {

@@ -75,30 +75,31 @@ function canvasColumn(header: string, points: string): GradeColumn | undefined {
 function blackboardColumn(header: string): GradeColumn | undefined {
   const [, title, details = ''] = /^(.*?)\s*(?:\[([^[\]]*)\])?\s*\|\s*\d+$/.exec(header) ?? [];
   if (title === undefined) return undefined;
-  const display = /(?:Percentage|Letter|Complete\/Incomplete)$/.exec(details)?.[0];
-  const obstacle = details.includes('up to')
+  const display = /(?:Percentage|Letter|Complete\/Incomplete)$/i.exec(details)?.[0];
+  const obstacle = /up to/i.test(details)
     ? 'Blackboard calculates it. Choose another with --column'
     : display && `it shows "${display}". Let it show the score, and download the roster again`;
   return { header, title, possible: numberIn(/\d(?:[\d.,]*\d)?/.exec(details)?.[0] ?? ''), obstacle };
 }
 
+const BRIGHTSPACE_WORDS = [' Points Grade', '<Numeric', 'MaxPoints:', 'Weight:', ' Category:', ' CategoryWeight:'];
+
 /** Such as `Lab 1 Points Grade <Numeric MaxPoints:20 Weight:5>`. */
 function brightspaceColumn(header: string): GradeColumn | undefined {
-  const [, title, display, details] =
-    /^(.*?) (Points Grade|Weighted Grade|Text Grade|Scheme Symbol)(?: <(.*)>)?$/.exec(header) ?? [];
+  const title = /^(.*?) (?:Points Grade|Weighted Grade|Text Grade|Scheme Symbol)(?: <.*>)?$/i.exec(header)?.[1];
   if (title === undefined) return undefined;
-  const obstacle =
-    display === 'Points Grade' && (details ?? 'Numeric').startsWith('Numeric')
-      ? undefined
-      : 'it has no points. Choose a numeric grade item, and export it with "Points grade"';
-  return { header, title, possible: numberIn(/MaxPoints:([\d.,]+)/.exec(header)?.[1] ?? ''), obstacle };
+  const spelled = BRIGHTSPACE_WORDS.reduce((text, word) => text.replace(new RegExp(word, 'gi'), word), header);
+  const obstacle = / Points Grade(?:$| <Numeric)/.test(spelled)
+    ? undefined
+    : 'it has no points. Choose a numeric grade item, and export it with "Points grade"';
+  return { header: spelled, title, possible: numberIn(/Max ?Points:([\d.,]+)/i.exec(header)?.[1] ?? ''), obstacle };
 }
 
 /** Such as `Assignment: Lab 1 (Real)`. */
 function moodleColumn(header: string): GradeColumn | undefined {
   const [, title, display] = /^(?:[^:]+:\s)?(.*)\s\(([^()]{2,})\)$/.exec(header) ?? [];
   if (title === undefined) return undefined;
-  const showsPoints = !/^(?:Percentage|Letter|Feedback)$/.test(display!);
+  const showsPoints = !/^(?:Percentage|Letter|Feedback)$/i.test(display!);
   return { header, title, obstacle: showsPoints ? undefined : 'it has no points. Export the grades as "Real"' };
 }
 
@@ -106,12 +107,18 @@ function moodleColumn(header: string): GradeColumn | undefined {
 export function worksheetColumn(roster: Roster | undefined): GradeColumn {
   if (roster === undefined) return { header: 'Grade', title: 'Grade' };
   const { kinds, headers, people, file } = roster;
-  const index = kinds.indexOf('grade');
-  const possible = numberIn(people[0]!.cells[kinds.indexOf('gradeMax')] ?? '');
-  if (index < 0 || possible === undefined || !kinds.includes('gradeModified'))
+  const [index, max] = [kinds.indexOf('grade'), kinds.indexOf('gradeMax')];
+  if (index < 0 || max < 0 || !kinds.includes('gradeModified'))
     throw new UsageError(
       `--roster ${file}: the worksheet needs the columns "Grade", "Maximum grade" and "Last modified (grade)". ` +
         'Give the assignment the grade type "Point", and download the worksheet again, in English.',
+    );
+  const { cells, line } = people[0]!;
+  const possible = numberIn(cells[max]!);
+  if (possible === undefined)
+    throw new UsageError(
+      `--roster ${file}: line ${line}: "${headers[max]}" is "${cells[max]}", which is not a number such as 100.00. ` +
+        'Download the worksheet again, and do not save it in a spreadsheet.',
     );
   return { header: headers[index]!, title: headers[index]!, index, possible };
 }

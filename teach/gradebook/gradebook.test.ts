@@ -155,3 +155,54 @@ test.each([
   const named = /above the maximum of (\d+).*: (.*)\./.exec(written('moodle', grades, roster).text);
   expect(named?.slice(1)).toEqual([String(max), 'Ada Ames']);
 });
+
+const ENGLISH_WORKSHEET = `Identifier,Full name,Status,Grade,Maximum grade,Last modified (grade)
+Participant 11,Ada Ames,,,50.00,-`;
+
+describe.each([
+  ['lower case', (text: string) => text.toLowerCase()],
+  ['upper case', (text: string) => text.toUpperCase()],
+])('with headers in %s', (_, change) => {
+  test.each<[Platform, string, string, string | undefined, string]>([
+    ['canvas', '101', CANVAS, 'Lab 1', `${CANVAS_HEADER},${change('Lab 1 (71)')}`],
+    ['moodle', '11', ENGLISH_WORKSHEET, undefined, 'Identifier,Full name,Grade,Last modified (grade)'],
+    ['moodle', '11', WORKSHEET, undefined, `ID,${change('Vollständiger Name')},Bewertung,Zuletzt geändert (Bewertung)`],
+    ['moodle', '11', MOODLE_EXPORT, 'Lab 1', change(',Assignment: Lab 1 (Real)')],
+    ['blackboard', 'aames', BLACKBOARD, 'Lab 1', `"Username","${change('Lab 1 [Total Pts: 1,000 Score] |8')}"`],
+    ['brightspace', '8', BRIGHTSPACE, 'Lab 1', `OrgDefinedId,${change('Lab 1')} Points Grade <Numeric MaxPoints:20`],
+  ])('the file for %s has the same grades, and the headers that the platform needs: %#', (...row) => {
+    const [platform, id, roster, column, header] = row;
+    const [usual, changed] = [roster, roster.replace(/.*/, change)].map(
+      (each) => written(platform, [['Ada Ames', id, 50]], each, column).rows,
+    );
+    expect(changed![0]).toContain(header);
+    expect(changed!.slice(1)).toEqual(usual!.slice(1));
+  });
+
+  test('a column that the platform calculates is still refused', () => {
+    expect(() => written('blackboard', [], BLACKBOARD.replace(/.*/, change), 'Total')).toThrow('calculates it');
+  });
+});
+
+test('a maximum grade that is no number is named with its line', () => {
+  const worksheet = ENGLISH_WORKSHEET.replace('50.00', '50 %');
+  expect(() => written('moodle', [], worksheet)).toThrow('line 2: "Maximum grade" is "50 %", which is not a number');
+});
+
+test.each([
+  [
+    'name,canvas_user_id,user_id,login_id,group_name',
+    '"Ames, Ada",101,7001,ada,Team One',
+    '"Li, Bo",102,7002,bo,Team One',
+  ],
+  ['user_id,name,Canvas user ID,group_name', '7001,"Ames, Ada",101,Team One', '7002,"Li, Bo",102,Team One'],
+  ['name,id,group', '"Ames, Ada",101,Team One', '"Li, Bo",102,Team One'],
+])("all members of a group are in the file if the roster has Canvas's ids: %s", (...lines) => {
+  const { rows } = written('canvas', [['teamone', '101', 50]], lines.join('\n'));
+  expect(rows.slice(1)).toEqual(['"Ames, Ada",101,,,,50', '"Li, Bo",102,,,,50']);
+});
+
+test("student numbers are not taken for Canvas's ids, even if one of them is equal", () => {
+  const roster = 'name,id,group\nAda Ames,1,Team One\nBo Li,2,Team One\nCy Chen,101,Team Two';
+  expect(written('canvas', [['teamone', '101', 50]], roster).rows).toEqual([]);
+});

@@ -192,8 +192,10 @@ interface MatchedHandIn {
 /** Without the export of a gradebook, the names and ids are those of the download. */
 function recipientsByDownload({ student, hasPlatformIds, people, authors, partners }: MatchedHandIn): Recipient[] {
   const inDownload = student.members ?? [student];
-  // A plain roster can name more members of a group than the download does.
-  if (authors.length > inDownload.length) return people.map((member) => ({ name: member.name, member }));
+  // A plain roster can name more members of a group than the download does. Canvas's download has the id of one.
+  const hasCanvasIds = hasPlatformIds && student.platform === 'canvas' && authors.some(({ id }) => id === student.id);
+  if (authors.length > inDownload.length)
+    return people.map((member) => ({ name: member.name, id: hasCanvasIds ? member.id : undefined, member }));
 
   const recipients: Recipient[] = [];
   for (const author of inDownload) {

@@ -6,14 +6,16 @@ const HEADERS = {
   name:
     'name, full name, student, student name, students, vollständiger name, nom complet, nombre completo, ' +
     'nome completo, volledige naam, naam',
-  firstName: 'first name, first, given name, forename, vorname, prénom, nombre, nome, voornaam',
+  firstName:
+    'first name, first names, first, given name, given names, forename, forenames, student first name, vorname, ' +
+    'prénom, nombre, nombres, nome, voornaam',
   lastName:
-    'last name, last, surname, family name, nachname, nom, nom de famille, apellidos, apellido, sobrenome, cognome, ' +
-    'achternaam',
+    'last name, last, surname, family name, student last name, nachname, familienname, nom, nom de famille, ' +
+    'apellidos, apellido, sobrenome, cognome, achternaam',
   id:
     'id, student id, sid, user id, id number, student number, student no, sis user id, identifier, matrikelnummer, ' +
     "id-nummer, numéro d'identification, numéro étudiant, número de id, identificador, identifiant, identificativo, " +
-    'org defined id',
+    'org defined id, canvas user id',
   email:
     'email, email address, mail, student email, e-mail-adresse, adresse de courriel, courriel, dirección de correo, ' +
     'correo, correo electrónico, endereço de email, indirizzo email, e-mailadres',
@@ -66,6 +68,19 @@ const KINDS = new Map(
 /** What the column with this header contains, if the header is known. */
 export function kindOf(header: string): ColumnKind | undefined {
   return KINDS.get(wordsOf(header).join(''));
+}
+
+/** The headers that are compared letter by letter: by a platform when it imports our file, or by our own code. */
+const EXACT_HEADERS = [
+  ...['SIS User ID', 'SIS Login ID', 'Section', 'Username', 'OrgDefinedId', 'End-of-Line Indicator', 'Identifier'],
+  ...['Full name', 'Status', 'Allow submissions from', 'Due date', 'Cut-off date', 'Last modified (submission)'],
+  ...['Grade', 'Last modified (grade)', 'ID', 'Bewertung', 'Zuletzt geändert (Bewertung)', 'Identifiant', 'Note'],
+  ...['Dernière modification (note)', 'Identificador', 'Calificación', 'Última modificación (calificación)'],
+];
+
+/** A header as its platform spells it, even if somebody has changed its letter case or its punctuation. */
+export function platformSpelling(header: string): string {
+  return EXACT_HEADERS.find((each) => wordsOf(each).join('') === wordsOf(header).join('')) ?? header;
 }
 
 /** A title or other text may precede the header, which must be in these first lines. */

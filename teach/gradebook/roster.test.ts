@@ -73,8 +73,24 @@ test.each([
 test.each([
   'Name,Surname,ID\nAda,Ames,7',
   'Name,Vorname,ID\nAmes,Ada,7',
+  'Given name(s),Family name,ID\nAda,Ames,7',
+  'Surname,Forenames,ID\nAmes,Ada,7',
+  'Student first name,Student last name,ID\nAda,Ames,7',
+  'Familienname,Vorname,ID\nAmes,Ada,7',
   'Name,Surname,ID\nAda Ames,Ames,7',
   'Name,First name,ID\nAda Ames,Ada,7',
 ])('the roster %j gives each part of the name once', (content) => {
   expect(students(content)).toEqual(['plain', 'Ada Ames 7']);
+});
+
+test("the columns of Moodle's dates are found in any letter case", () => {
+  const headers = [
+    'Identifier',
+    'Status',
+    'Due date',
+    'Cut-off date',
+    'Allow submissions from',
+    'Last modified (submission)',
+  ];
+  expect(rosterFrom(`${headers.join().toUpperCase()}\nParticipant 1`).headers).toEqual(headers);
 });

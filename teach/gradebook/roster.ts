@@ -68,7 +68,8 @@ function layoutOf(table: Table): Layout {
   const kinds = table.headers.map(kindOf);
   const format = formatOf(table, kinds);
   // Only one of Canvas's ids is the one in its downloads. It comes first, unless the columns were moved.
-  const own = format === 'canvas' ? table.headers.findIndex((header) => /^ID$/i.test(header)) : -1;
+  const ownHeader = format === 'canvas' ? /^ID$/ : /^canvas.?user.?id$/i;
+  const own = table.headers.findIndex((header) => ownHeader.test(header));
   for (let i = 0; i < own; i++) if (kinds[i] === 'id') kinds[i] = 'username';
   // These columns have fixed places, so they are also found in a language whose headers are unknown.
   if (format === 'blackboard' && !kinds.includes('username')) kinds.splice(0, 3, 'lastName', 'firstName', 'username');
@@ -116,7 +117,7 @@ function formatOf({ headers, rows }: Table, kinds: Roster['kinds']): RosterForma
   // In any language, the last column of Moodle's export has the time of the export, in seconds.
   const last = new Set(rows.map(({ cells }) => cells.at(-1)!));
   const endsWithTime = kinds.at(-1) === undefined && last.size === 1 && /^[12]\d{9}$/.test([...last][0]!);
-  return kinds.includes('exported') || has(/ \(Real\)$/) || endsWithTime ? 'moodle-export' : 'plain';
+  return kinds.includes('exported') || has(/ \(Real\)$/i) || endsWithTime ? 'moodle-export' : 'plain';
 }
 
 /** A spreadsheet shows a long number as 1.23E+11, and saves it so. Its digits are lost. */

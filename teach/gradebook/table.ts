@@ -3,7 +3,7 @@ import { CsvError, parse } from 'csv-parse/sync';
 
 import { NotText, decodeExactly } from '#kit/decode-text';
 
-import { HEADER_LINES_MAX, findHeader, kindOf } from './headers';
+import { HEADER_LINES_MAX, findHeader, kindOf, platformSpelling } from './headers';
 
 export interface TableRow {
   /** The line of the file on which the row ends, from 1. */
@@ -37,7 +37,8 @@ export function readTable(bytes: Uint8Array): Table {
   const [header, ...rows] = parseRows('\n'.repeat(index) + lines.slice(index).join('\n'), delimiter);
   const headers = header!.cells;
   const isHeader = ({ cells }: TableRow): boolean => headers.every((name, i) => name === (cells[i] ?? ''));
-  return { headers, rows: rows.filter((row) => !isHeader(row)).map((row) => fit(row, headers)) };
+  const body = rows.filter((row) => !isHeader(row)).map((row) => fit(row, headers));
+  return { headers: headers.map(platformSpelling), rows: body };
 }
 
 function decode(bytes: Uint8Array): string {

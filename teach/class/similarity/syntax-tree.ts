@@ -18,7 +18,7 @@ export function syntaxTree(text: string): ts.SourceFile {
   }
 }
 
-/** The compiler only removes types. It keeps modules and new syntax, and makes JavaScript of the rest, such as enums. */
+/** The compiler removes types, and translates what JavaScript lacks, such as enums. It keeps modules and new syntax. */
 const COMPILER = {
   target: ts.ScriptTarget.ESNext,
   module: ts.ModuleKind.Preserve,

@@ -158,8 +158,8 @@ function feedbackPathOf(names: readonly CanvasName[]): string | undefined {
   return `${start}_${id}_${fileId}_feedback.zip`;
 }
 
-/** Canvas adds `-1` to a file name that the student has used before: `raw-api-1.ts`, `my-kv.tar-1.gz`. */
-const RESUBMITTED = /-\d+(?=(?:\.tar)?\.\w+$)/;
+/** Canvas's `make_unique_filename` adds a number, and later a UUID: `raw-api-1.ts`, `kv-2.tar.gz`, `kv.tar-1.gz`. */
+const RESUBMITTED = /-(?:\d+|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})(?=(?:\.[a-z]\w*)*\.\w+$)/;
 
 function filesOf(names: readonly CanvasName[]): readonly HandedItem[] {
   const isSource = ({ file }: CanvasName): boolean => file.endsWith('.ts');
