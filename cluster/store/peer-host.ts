@@ -28,6 +28,9 @@ export interface PeerHost extends Pick<RegionPeer, 'hardStateOf' | 'tombstoneOf'
   /** Removes a peer. */
   discard(tombstone: Tombstone): void;
 
-  /** Starts the peer of a region that a split created. @param campaigns whether it starts an election at once */
+  /**
+   * Starts the peer of a region that a split created.
+   * @param campaigns whether it starts an election at once, unless it has heard from another peer of that region
+   */
   startPeer(initial: InitialPeer, campaigns: boolean): void;
 }

@@ -222,7 +222,8 @@ export class StorePeers implements PeerHost {
     if (placeholder !== undefined) this.incoming.delete(placeholder);
     const peer = new Peer(withStorage(initial, []), this.environment);
     this.add(peer);
-    if (campaigns) peer.raft.campaign();
+    // A message has created the placeholder, so another peer campaigns or leads. A second election would depose it.
+    if (campaigns && placeholder === undefined) peer.raft.campaign();
     this.changed(peer);
   }
 

@@ -293,6 +293,19 @@ describe('on a store that has not applied the split', () => {
   });
 });
 
+test('a new leader that applies a split late does not depose the leader of the right half', async () => {
+  const cluster = await started();
+  const splitIndex = cluster.leader(7)!.status().lastIndex + 1;
+  // Store 3 gets the entry, but does not learn that it is committed.
+  cluster.passes = ({ regionId, toPeer, message }) =>
+    regionId !== 7 || toPeer?.storeId !== 3 || message!.commit < splitIndex;
+  await cluster.split(7, 'm', RIGHT);
+  const { term } = cluster.leader(RIGHT)!.status();
+  await cluster.elect(3);
+  expect(cluster.peer(3, RIGHT)!.region.peers).toHaveLength(3);
+  expect(cluster.peer(1, RIGHT)!.status()).toMatchObject({ role: 'leader', term });
+});
+
 test('a store that has not applied a split yet waits for it, and needs no snapshot of the data it has', async () => {
   const cluster = await started({ profile: 'production' });
   const snapshots: number[] = [];
