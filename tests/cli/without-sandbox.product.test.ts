@@ -3,7 +3,7 @@
  * Method: run the commands with a path on which there is no bubblewrap.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
@@ -61,6 +61,26 @@ test('a run that needs one new job is refused, and changes no file', async () =>
   expect(await run(CLASS)).toMatchObject(REFUSED);
   expect(await run(`${CLASS} --queue redis://127.0.0.1:1`)).toMatchObject(REFUSED);
   expect(grades()).toEqual(before);
+});
+
+test('a score by hand needs no sandbox, even if the best of several attempts counts', async () => {
+  for (const [name, day] of Object.entries({ ada: 6, ben: 7 }))
+    copyFiles(join(home, 'in', name), join(home, 'attempts', `101-55 - Cy Young - Mar ${day}, 2020 924 PM`));
+  const writeCourse = (students: string): void =>
+    writeFileSync(
+      join(home, 'course.yml'),
+      `timezone: UTC\nassignments:\n  a: { parts: [lab1], attempt: best, students: { ${students} } }\n`,
+    );
+  const command = 'class attempts --course course.yml --seeds 1 --out best';
+  writeCourse('');
+  expect(await run(`${command} --allow-no-sandbox`)).toMatchObject({ status: EXIT.pass });
+  writeCourse('101: { score: 7, reason: An oral exam. }');
+  expect(await run(command)).toMatchObject({ status: EXIT.pass });
+  expect((JSON.parse(read('best/class.json')) as ClassResults).submissions).toMatchObject([
+    { score: 7, gradedAttempts: [{ number: 1 }, { number: 2 }] },
+  ]);
+  appendFileSync(join(home, 'attempts/101-55 - Cy Young - Mar 6, 2020 924 PM/lab1/raw-api.ts'), 'export {};\n');
+  expect(await run(command)).toMatchObject(REFUSED);
 });
 
 test('exam is refused before it creates its folder', async () => {
