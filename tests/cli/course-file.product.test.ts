@@ -36,7 +36,7 @@ test('the example gives the scores of the page, and no score for an unknown time
 
   const people = ['ada', 'bob', 'eve'].map((name, i) => `${name},${i + 1},,${name}@example.edu,A`);
   writeFileSync(join(folder, 'roster.csv'), ['Student,ID,SIS User ID,SIS Login ID,Section', ...people].join('\n'));
-  const options = ['--seeds', '1', '--roster', join(folder, 'roster.csv')];
+  const options = ['--seeds', '1', '--roster', join(folder, 'roster.csv'), '--allow-no-sandbox'];
 
   const { status, stdout } = await runTypekv(...words.map((word) => word.replace('..', folder)), ...options);
 
