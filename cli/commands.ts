@@ -28,7 +28,7 @@ const GROUPS = {
   },
   instructors: {
     lab: 'Start a lab of your own, or check its solution and its tests.',
-    pack: 'Write TypeKV as a package for a class, with or without solutions.',
+    pack: 'Write TypeKV as a package for your students.',
     class: 'Grade the submissions of a whole class.',
     term: "Write a term's table of scores, with late days and points by hand.",
     worker: 'Grade submissions for a class that runs on several machines.',

@@ -145,7 +145,7 @@ jobs:
           node-version-file: .nvmrc
           cache: npm
       - run: npm ci
-      - run: npx typekv pack --without-solutions --out ../typekv.tgz
+      - run: npx typekv pack --out ../typekv.tgz
       - name: Make a project with a complete solution
         working-directory: ${{ github.workspace }}/..
         run: npx --yes ./typekv.tgz init my-kv --from "${{ github.workspace }}/reference"

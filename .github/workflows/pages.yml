@@ -27,7 +27,12 @@ jobs:
           node-version-file: .nvmrc
           cache: npm
       - run: npm ci
-      - run: npx typekv docs
+      # Pages are public even if the repository is not, and a fork may be the repository of a class.
+      - name: Render the pages for students, without solutions
+        run: npx typekv docs --output site
+      - name: Render all pages, because everybody can read the reference here anyway
+        if: github.event.repository.visibility == 'public' && !github.event.repository.fork
+        run: npx typekv docs --output site --with-solutions
       - uses: actions/upload-pages-artifact@v5
         with:
           path: site/

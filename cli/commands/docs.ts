@@ -25,27 +25,46 @@ interface DocsFlags extends Omit<RenderOptions, 'first'> {
   readonly course?: string;
 }
 
+/** The options as the user gave them. */
+interface GivenFlags extends Omit<DocsFlags, 'output'> {
+  readonly output?: string;
+  readonly withSolutions?: boolean;
+}
+
 export function define(command: Command): Action {
   command
     .argument('[page]', 'the page to open, or one of its sections: lab2b, lab1#durability')
-    .option('--output <dir>', 'folder for the site', 'site')
+    .option('--output <dir>', 'folder for a site to publish, without solutions (default: site, for your own reading)')
+    .option('--with-solutions', 'with --output: also write the solutions that you have, and your work in labs/')
     .option('--no-open', 'do not open the page, even if the output is a terminal')
     .addOption(instructorOption('--course <file>', 'add the pages of the labs that this course file lists'))
-    .addOption(instructorOption('--without-solutions', 'leave out the reference and the answers'))
+    .addOption(instructorOption('--without-solutions', 'leave out the solutions (the default with --output)'))
     .addOption(checkoutOption('--check', 'only check links, anchors and blocks; write nothing'));
-  return IS_INSTALLED ? docsOfPackage : docsOfCheckout;
+  return docs;
 }
 
-export const optionRules: OptionRules<DocsFlags> = {
-  ...always('open', 'course', 'withoutSolutions', 'check'),
+export const optionRules: OptionRules<GivenFlags> = {
+  ...always('open', 'course', 'withSolutions', 'check'),
+  withoutSolutions: ({ withSolutions }) => withSolutions === true && 'with --with-solutions',
   output: ({ check }) => check === true && 'with --check, which writes nothing',
 };
+
+/** The pages in `site/` are for the user, who has the solutions anyway. Those in a named folder may be published. */
+function docs(page: string | undefined, flags: GivenFlags): Promise<ExitCode> {
+  const { output, withSolutions = false } = flags;
+  if (flags.withoutSolutions === true) requireTeach('--without-solutions');
+  const withoutSolutions = flags.withoutSolutions ?? (output !== undefined && !withSolutions);
+  return (IS_INSTALLED ? docsOfPackage : docsOfCheckout)(page, {
+    ...flags,
+    output: output ?? 'site',
+    withoutSolutions,
+  });
+}
 
 /** Shows the documentation of an installed TypeKV, which contains the pages already rendered. */
 async function docsOfPackage(page: string | undefined, flags: DocsFlags): Promise<ExitCode> {
   const { output, check, withoutSolutions } = flags;
   if (check === true) requireCheckout('--check');
-  if (withoutSolutions === true) requireTeach('--without-solutions');
   const labs = labPages(flags);
   const [name = ''] = page?.split('#') ?? [];
   EDITION.requireUsed(name, EDITION.partsNamed(name) ?? []);
@@ -121,7 +140,8 @@ async function checkPages(page: string | undefined, flags: DocsFlags): Promise<E
 }
 
 /** @param address a URL relative to the site: `lab1.html#durability` */
-function show(address: string, { output, open }: DocsFlags): ExitCode {
+function show(address: string, { output, open, withoutSolutions }: DocsFlags): ExitCode {
+  if (withoutSolutions === true) print('These pages have the stubs, and no solutions.');
   print(`Open this page in a browser:\n${pageUrl(output, address)}`);
   if (open && process.stdout.isTTY) openPage(output, address);
   return EXIT.pass;

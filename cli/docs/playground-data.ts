@@ -12,6 +12,7 @@ import { deflateSync } from 'node:zlib';
 import { renderDebugger } from '#cli/debug/html/page';
 import { loadPrograms } from '#cli/debug/programs';
 import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
+import type { Stubs } from '#cli/pack/stub-texts';
 import { EDITION } from '#grader/catalogue/course';
 import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
@@ -27,14 +28,16 @@ export const PLAYGROUND_FOLDER = 'assets/playground';
 /**
  * @param programs files of a site by their paths, among them the programs of the playground
  * @param reference the folders of the parts that students can take from the reference
+ * @param stubs the files with which the playground begins
  * @returns these files, and those that complete the playground
  */
 export async function withPlaygroundData(
   programs: ReadonlyMap<string, string>,
   reference: ReadonlySet<string>,
+  stubs: Stubs,
   help: HelpLevel,
 ): Promise<ReadonlyMap<string, string>> {
-  const files = new Map([...programs, ...codeScripts(reference)]);
+  const files = new Map([...programs, ...codeScripts(reference, stubs)]);
   const extend = (name: string, variable: string, data: () => object): void => {
     const program = files.get(`${PLAYGROUND_FOLDER}/${name}`);
     if (program !== undefined)
@@ -51,10 +54,13 @@ export async function withPlaygroundData(
 }
 
 /** The stubs, and the reference of the parts in `included`. The playground has no own labs. */
-export function codeScripts(included: ReadonlySet<string>): readonly (readonly [path: string, text: string])[] {
+export function codeScripts(
+  included: ReadonlySet<string>,
+  all: Stubs,
+): readonly (readonly [path: string, text: string])[] {
   const reference = new Set([...included].filter((folder) => PART_FOLDERS.includes(folder)));
-  const all = Object.entries(sourcesIn(join(PROJECT_ROOT, 'labs')));
-  const stubs = JSON.stringify(Object.fromEntries(all.filter(([path]) => !EDITION.addedStubs.has(`labs/${path}`))));
+  const ours = [...all].filter(([path]) => !EDITION.addedStubs.has(path));
+  const stubs = JSON.stringify(Object.fromEntries(ours.map(([path, text]) => [path.slice('labs/'.length), text])));
   const folders = JSON.stringify([...reference]);
   const files = `globalThis.TYPEKV_STUBS = ${stubs};\nglobalThis.TYPEKV_REFERENCE_FOLDERS = ${folders};\n`;
   if (reference.size === 0) return [[`${PLAYGROUND_FOLDER}/files.js`, files]];

@@ -6,6 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
+import { stubTexts } from '#cli/pack/stub-texts';
 import { withHelpOfProject } from '#cli/project/help-level';
 import { EDITION } from '#grader/catalogue/course';
 import { thisEdition } from '#grader/edition';
@@ -41,12 +42,13 @@ export async function projectSite(project: string, labs: readonly LabPage[] = []
 
 /** The pages that an instructor can publish: those for students, with the stubs and without solutions. */
 export async function publicSite(labs: readonly LabPage[] = []): Promise<SiteFiles> {
-  const show = (path: string): string => codeOf(join(PROJECT_ROOT, path));
+  const stubs = await stubTexts(EDITION);
+  const show = (path: string): string => codeBlock(stubs.get(path)!);
   return withLabPages(await completeSite(SITES.students, new Set(), show, EDITION.help), labs);
 }
 
 /** @param show renders a file of `labs/` */
-function completeSite(
+async function completeSite(
   site: string,
   reference: ReadonlySet<string>,
   show: (path: string) => string,
@@ -57,7 +59,7 @@ function completeSite(
     const text = withReference(reference, readFileSync(join(rendered, path), 'utf8'));
     return [path, text.replace(OWN_FILE, () => show(fileOfSourcePage(path)))] as const;
   });
-  return withPlaygroundData(new Map(files), reference, help);
+  return withPlaygroundData(new Map(files), reference, await stubTexts(EDITION), help);
 }
 
 /**

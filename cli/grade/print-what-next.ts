@@ -74,7 +74,7 @@ function afterReference({ name, source }: CoursePart, code: GradedCode): string 
   const { course } = code;
   const [, file] = course.commandOptions;
   const only = file !== undefined && fromTeach('assignsOnlyOwnLabs')(file) ? ['--only-own-labs'] : [];
-  const options = [...course.commandOptions, ...only, '--without-solutions', '--out', '../typekv.tgz'];
+  const options = [...course.commandOptions, ...only, '--out', '../typekv.tgz'];
   return `To make the file for your students:\n  ${shellCommand(['npx', 'typekv', 'pack', ...options])}`;
 }
 

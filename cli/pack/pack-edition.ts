@@ -16,7 +16,7 @@ import { type Course, EDITION } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles } from '#grader/catalogue/tests-of-edition';
-import { type Edition, thisEdition } from '#grader/edition';
+import type { Edition } from '#grader/edition';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeExactly } from '#kit/decode-text';
 import { pageFile } from '#kit/parts';
@@ -28,8 +28,8 @@ import { removeAlgorithms, withoutAlgorithmsOfLabs } from './algorithm-hints';
 import { stubTexts } from './stub-texts';
 
 export interface PackOptions {
-  /** The folders of the parts whose reference is in the package. Default: all that this TypeKV has. */
-  readonly reference?: ReadonlySet<string> | undefined;
+  /** The folders of the parts whose reference is in the package. */
+  readonly reference: ReadonlySet<string>;
   /** The instructor's labs, tests and settings. Without it, an edition for students keeps those that it has. */
   readonly course?: Course | undefined;
   /** Whether projects get guided stubs by default. An edition for students keeps its setting. */
@@ -43,12 +43,12 @@ export interface PackOptions {
  * @throws UsageError if npm fails, if an extra test imports a file that the edition does not have, or if the page of an
  *   own lab has a problem
  */
-export function packEdition(file: string, options: PackOptions = {}): Promise<void> {
+export function packEdition(file: string, options: PackOptions): Promise<void> {
   return asStep(() => pack(file, options));
 }
 
 async function pack(file: string, options: PackOptions): Promise<void> {
-  const { course: given = EDITION, reference = thisEdition(given).reference } = options;
+  const { course: given = EDITION, reference } = options;
   const course = given.hasAlgorithmHints ? given : withoutAlgorithmsOfLabs(given);
   const extraTests = options.course && course.files;
   const pages = extraTests?.labs && fromTeach('renderLabPages')(course);

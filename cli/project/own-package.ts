@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { packEdition } from '#cli/pack/pack-edition';
+import { EDITION } from '#grader/catalogue/course';
+import { thisEdition } from '#grader/edition';
 import { VERSION } from '#grader/version';
 import { replaceFile } from '#server/system/files';
 
@@ -17,7 +19,7 @@ import { OWN_FOLDER } from './saved-base';
  */
 export async function addOwnPackage(project: string): Promise<string> {
   const unnamed = join(project, OWN_FOLDER, 'typekv.tgz');
-  await packEdition(unnamed);
+  await packEdition(unnamed, { reference: thisEdition(EDITION).reference });
   // Put a hash into the file name: npm would mistake a new archive with the same name for the one in its cache.
   const hash = createHash('sha256').update(readFileSync(unnamed)).digest('hex').slice(0, 8);
   const name = `typekv-${VERSION}-${hash}.tgz`;

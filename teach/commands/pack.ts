@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import type { Command } from 'commander';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { type OptionRules, always } from '#cli/option-rules';
+import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { listOption } from '#cli/options';
 import { packEdition } from '#cli/pack/pack-edition';
 import { print } from '#cli/print';
@@ -16,12 +16,13 @@ import { PART_FOLDERS } from '#kit/parts';
 import { COURSE_RULES, type CourseFlags, readAssignments } from '#teach/course/course-options';
 import { describeOwnFiles } from '#teach/pack/describe-own-files';
 import { assignsOnlyOwnLabs, checkOnlyOwnLabs } from '#teach/pack/only-own-labs';
-import { openPartWarnings } from '#teach/pack/open-parts';
+import { refuseOpenParts } from '#teach/pack/open-parts';
 import { askWitness } from '#teach/own-tests/ask-witness';
 import { courseToGrade, publicCourse } from '#teach/own-tests/own-tests';
 
 interface PackFlags extends CourseFlags {
   readonly out: string;
+  readonly withSolutions?: boolean;
   readonly withoutSolutions?: boolean;
   readonly reveal?: string;
   readonly guided?: boolean;
@@ -31,14 +32,11 @@ interface PackFlags extends CourseFlags {
 export function define(command: Command): Action {
   command
     .requiredOption('--out <FILE>', 'the file to write: typekv.tgz')
-    .option('--without-solutions', 'leave out the reference')
-    .addOption(listOption('--reveal <parts>', 'with --without-solutions: parts whose reference stays, for --assume'))
+    .option('--with-solutions', 'add the reference and the solutions of your own labs')
+    .option('--without-solutions', 'leave them out (the default)')
+    .addOption(listOption('--reveal <parts>', 'add the reference of these parts, which must accept no more work'))
     .option('--guided', 'projects get guided stubs, unless they choose --no-guided')
-    .option(
-      '--course <file>',
-      'add the labs and public tests of this course file, and its settings for help; ' +
-        'warn if a revealed part is still open',
-    )
+    .option('--course <file>', 'add the labs and public tests of this course file, and its settings for help')
     .option('--assignment <name>', 'with --course: only the labs and tests of this assignment (default: of all)')
     .option('--only-own-labs', 'with --course: projects get only your own labs, and none of the parts of TypeKV');
   return pack;
@@ -46,14 +44,17 @@ export function define(command: Command): Action {
 
 export const optionRules: OptionRules<PackFlags> = {
   ...COURSE_RULES,
-  ...always('out', 'withoutSolutions', 'guided'),
+  ...always('out', 'withSolutions', 'guided'),
   onlyOwnLabs: ({ course }) => course === undefined && 'without --course',
-  reveal: ({ withoutSolutions }) => withoutSolutions !== true && 'without --without-solutions',
+  ...sameRule(
+    ['reveal', 'withoutSolutions'],
+    (flags: PackFlags) => flags.withSolutions === true && 'with --with-solutions',
+  ),
 };
 
 /** Writes TypeKV as an npm package into a file that a class can install. */
 async function pack(flags: PackFlags): Promise<ExitCode> {
-  const { out, withoutSolutions = false, reveal, course, guided, onlyOwnLabs = false } = flags;
+  const { out, withSolutions = false, reveal, course, guided, onlyOwnLabs = false } = flags;
   if (!out.endsWith('.tgz')) throw new UsageError(`--out ${out}: npm installs only files whose names end with .tgz.`);
   const packed = publicCourse(flags).with({ hasOnlyOwnLabs: onlyOwnLabs });
   if (guided === true && !packed.hasAlgorithmHints)
@@ -65,10 +66,12 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
   const absent = lacking.find((name) => revealed.has(name));
   if (absent !== undefined)
     throw new UsageError(`--reveal ${absent}: this lab is not a part of the assignment ${flags.assignment}.`);
+  // An edition reveals a part to everybody, so all assignments matter, also with --assignment.
+  refuseOpenParts(readAssignments({ course }), revealed, Date.now());
   const leftOut = [...lacking, ...(onlyOwnLabs ? PART_FOLDERS : [])];
-  const reference = withoutSolutions
-    ? revealed
-    : new Set([...thisEdition(packed).reference].filter((name) => !leftOut.includes(name)));
+  const reference = withSolutions
+    ? new Set([...thisEdition(packed).reference].filter((name) => !leftOut.includes(name)))
+    : revealed;
   const witness = await askWitness(allOwnTests(flags), flags, NO_VERDICT);
   await packEdition(out, { reference, course: witness.marking(packed), guided });
   if (tests !== undefined) for (const line of describeOwnFiles(course!, tests, reference)) print(line);
@@ -78,19 +81,16 @@ async function pack(flags: PackFlags): Promise<ExitCode> {
   if (packed.help === 'symptom-first') print('The failures of this edition show the symptom first.');
   if (!packed.hasAlgorithmHints) print('This edition lacks the hints that give an algorithm.');
   if (packed.hasAgentsFile) print('Projects of this edition get an AGENTS.md for coding assistants.');
-  const solutions = !withoutSolutions
-    ? 'with the reference'
-    : revealed.size === 0
-      ? 'without solutions'
-      : `with the reference of ${[...revealed].join(', ')}`;
+  const solutions = reference.size === 0 ? 'without solutions' : `with the reference of ${[...reference].join(', ')}`;
   print(
-    `Wrote ${out}, ${solutions} (${(statSync(out).size / 1e6).toFixed(1)} MB). A student begins with: ` +
-      `npx ./${basename(out)} init my-kv`,
+    `Wrote ${out} (${(statSync(out).size / 1e6).toFixed(1)} MB), ${withSolutions ? 'with all solutions' : solutions}.`,
   );
+  if (withSolutions) print('Everybody who gets it can read them. For students, leave out --with-solutions.');
+  else print(`A student begins with: npx ./${basename(out)} init my-kv`);
   for (const name of lacking) print(`The edition lacks the lab ${name}. To add it, leave out --assignment.`);
   if (!onlyOwnLabs && course !== undefined && assignsOnlyOwnLabs(course))
     print('No assignment has a part of TypeKV. To leave them out, add --only-own-labs.');
-  for (const warning of warnings(flags, reference)) print(warning);
+  for (const warning of warnings(flags)) print(warning);
   return witness.hasFailed ? EXIT.internalError : EXIT.pass;
 }
 
@@ -112,17 +112,14 @@ const WITHOUT_COURSE =
   'Without --course, pack cannot know whether a revealed part is still open, and the edition has none of your own ' +
   'labs, tests and settings.';
 
-/** @param revealed the folders of the parts whose reference the edition has */
-function warnings({ course, assignment, reveal }: PackFlags, revealed: ReadonlySet<string>): readonly string[] {
+function warnings({ course, assignment, reveal }: PackFlags): readonly string[] {
   if (course === undefined) return reveal === undefined ? [] : [WITHOUT_COURSE];
-  // An edition reveals a part to everybody, so all assignments matter, also with --assignment.
   const all = readAssignments({ course });
   const packed = readAssignments({ course, assignment }).flatMap(({ tests }) => tests.map(({ file }) => file));
   const lacking = all.filter(({ tests }) => tests.some(({ file, hidden }) => !hidden && !packed.includes(file)));
-  return [
-    ...lacking.map(({ name }) => `The edition lacks the public tests of ${name}. To add them, leave out --assignment.`),
-    ...openPartWarnings(all, revealed, Date.now()),
-  ];
+  return lacking.map(
+    ({ name }) => `The edition lacks the public tests of ${name}. To add them, leave out --assignment.`,
+  );
 }
 
 /**

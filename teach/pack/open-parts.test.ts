@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { readCourse } from '#teach/course/read-course';
 
-import { openPartWarnings } from './open-parts';
+import { refuseOpenParts } from './open-parts';
 
 const COURSE = `timezone: UTC
 assignments:
@@ -19,24 +19,24 @@ assignments:
   regions: { parts: lab3a }
 `;
 
-function warnings(folder: string, time: string): string {
+function reveal(folder: string, time: string): () => void {
   const home = mkdtempSync(join(tmpdir(), 'typekv-test-'));
   writeFileSync(join(home, 'course.yml'), COURSE);
   const assignments = readCourse(join(home, 'course.yml'));
   rmSync(home, { recursive: true });
-  return openPartWarnings(assignments, new Set([folder]), Date.parse(`${time}Z`)).join();
+  return () => refuseOpenParts(assignments, new Set([folder]), Date.parse(`${time}Z`));
 }
 
 test('a part is open until its deadline, grace period, late days and extensions are over', () => {
-  expect(warnings('lab1', '2027-03-16T00:14')).toContain(
-    'until 2027-03-16 00:14:59 +00:00, by the deadline, the grace period and the late days.',
+  expect(reveal('lab1', '2027-03-16T00:14')).toThrow(
+    'until 2027-03-16 00:14:59 +00:00,\nby the deadline, the grace period and the late days.',
   );
-  expect(warnings('lab1', '2027-03-16T00:15')).toBe('');
-  expect(warnings('lab2a', '2027-03-20T12:00')).toContain('by the deadline and the extensions of student-a.');
-  expect(warnings('lab2a', '2027-03-20T12:01')).toBe('');
+  expect(reveal('lab1', '2027-03-16T00:15')).not.toThrow();
+  expect(reveal('lab2a', '2027-03-20T12:00')).toThrow('by the deadline and the extensions of student-a.');
+  expect(reveal('lab2a', '2027-03-20T12:01')).not.toThrow();
 });
 
-test('a part without a deadline may be open, and a part of no assignment is not', () => {
-  expect(warnings('lab3a', '2030-01-01T00:00')).toContain('regions has no deadline');
-  expect(warnings('lab4a', '2020-01-01T00:00')).toBe('');
+test('a part without a deadline is open, and a part of no assignment is not', () => {
+  expect(reveal('lab3a', '2030-01-01T00:00')).toThrow(/regions .* is still open.\nIt has no deadline/);
+  expect(reveal('lab4a', '2020-01-01T00:00')).not.toThrow();
 });

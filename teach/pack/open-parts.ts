@@ -1,25 +1,22 @@
-/** Finds the assignments that still accept work on parts whose reference an edition has. */
+/** Keeps the reference of a part from students while an assignment still accepts work on that part. */
 import { courseParts } from '#grader/catalogue/course-part';
+import { UsageError } from '#grader/usage-error';
 import type { Assignment } from '#teach/course/course';
 import { plusDays, timeText } from '#teach/course/times';
 
 /**
- * One warning per assignment that is open, or that has no deadline.
- *
  * @param revealed the folders of the parts
  * @param now in milliseconds since 1970
+ * @throws UsageError that names each open assignment. One without a deadline accepts work forever
  */
-export function openPartWarnings(
-  assignments: readonly Assignment[],
-  revealed: ReadonlySet<string>,
-  now: number,
-): readonly string[] {
-  return assignments.flatMap(({ name, parts, deadline, late, students, zone, labs }) => {
+export function refuseOpenParts(assignments: readonly Assignment[], revealed: ReadonlySet<string>, now: number): void {
+  const refusals = assignments.flatMap(({ name, place, parts, deadline, late, students, zone, labs }) => {
     const graded = courseParts([], labs).filter((part) => parts.some((each) => each.parts.includes(part.name)));
     const folders = [...new Set(graded.map(({ folder }) => folder))].filter((folder) => revealed.has(folder));
     if (folders.length === 0) return [];
-    const start = `Warning: this edition has the reference of ${folders.join(', ')}, but the assignment ${name}`;
-    if (deadline === undefined) return `${start} has no deadline, so it may still be open.`;
+    const start = `--reveal ${folders.join(',')}: the assignment ${name} (${place}) is still open.\n`;
+    if (deadline === undefined)
+      return `${start}It has no deadline. Add one, and run this command again when it is over.`;
     // The deadline and the extensions include the grace period.
     const closing = (time: number): number => plusDays(time, late.lastDay, zone);
     const extended = students.filter(({ extension }) => extension !== undefined && closing(extension) >= now);
@@ -32,6 +29,7 @@ export function openPartWarnings(
     ].filter((reason) => reason !== false);
     const rule = new Intl.ListFormat('en-GB').format(['the deadline', ...reasons]);
     const end = timeText(closing(last), zone);
-    return `${start} accepts work until ${end}, by ${rule}. Give out the file after that time.`;
+    return `${start}It accepts work until ${end},\nby ${rule}.\nRun this command again after that time.`;
   });
+  if (refusals.length > 0) throw new UsageError(refusals.join('\n'));
 }

@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
+import { afterDeadline, writeCourse } from '#teach/own-tests/testing/sample-course';
 
 import { STUDENT, copySolution, installEdition, installManager, removeEdition } from './testing/installed-edition';
 import { TYPEKV_OF_CHECKOUT, UserFolder, pageScripts } from './testing/user-folder';
@@ -50,7 +51,8 @@ describe('an update to an edition with the reference of lab1', () => {
     project.write('labs/lab1/raw-api.ts', written);
     const test = 'course/tests/large-value.ts';
     student.write(test, student.read(test).replace('points: 5', 'points: 6'));
-    const options = '--without-solutions --reveal lab1 --course course/course.yml';
+    writeCourse(join(student.path, 'course'), afterDeadline({ 'course.yml': student.read('course/course.yml') }));
+    const options = '--reveal lab1 --course course/course.yml';
     await student.output(`${TYPEKV_OF_CHECKOUT} pack ${options} --out typekv-2.tgz`);
     printed = await project.output('npx typekv update ../typekv-2.tgz');
   });

@@ -29,7 +29,9 @@ beforeAll(async () => {
     'course.yml': `help: symptom-first\nalgorithm-hints: false\nagents-file: true\n${course['course.yml']!}`,
     'add-one/lab.md': `${course['add-one/lab.md']!}\n${hint}`,
   });
-  outputOfPack = await user.output(`${TYPEKV_OF_CHECKOUT} pack --course course/course.yml --out typekv.tgz`);
+  outputOfPack = await user.output(
+    `${TYPEKV_OF_CHECKOUT} pack --with-solutions --course course/course.yml --out typekv.tgz`,
+  );
   await project.folder('node_modules').folder('typekv').output('tar xzf ../../../typekv.tgz --strip-components=1');
   symlinkSync(join(PROJECT_ROOT, 'node_modules'), join(user.path, 'node_modules'));
 });

@@ -106,7 +106,9 @@ test.each([
   'exam --practice --allow-no-sandbox',
   'worker --queue redis://127.0.0.1 --require-sandbox --allow-no-sandbox',
   'gradescope --out a.zip --assignment a',
-  'pack --out a.tgz --reveal lab1',
+  'docs --with-solutions --without-solutions',
+  'pack --out a.tgz --with-solutions --reveal lab1',
+  'pack --out a.tgz --with-solutions --without-solutions',
   'lab new gossip --seeds 2',
   'bench --only cluster --histories a',
   'stubs --check --force',
@@ -126,6 +128,7 @@ test.each([
   'grade --replay FILE --seed 3',
   'class a --dry-run --out results --seeds 2',
   'worker --queue redis://127.0.0.1 --require-sandbox',
+  'pack --out a.tgz --without-solutions --reveal lab1',
 ])('the rules accept %s', async (line) => {
   expect(await parse(line)).toBeDefined();
 });

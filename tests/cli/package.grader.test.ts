@@ -144,7 +144,7 @@ describe('the archive for Gradescope', () => {
   }
 
   test('its edition has the same bytes as the one that a checkout packs, and nothing for instructors', async () => {
-    await program.output(`${TYPEKV_OF_CHECKOUT} pack --without-solutions --out edition.tgz`);
+    await program.output(`${TYPEKV_OF_CHECKOUT} pack --out edition.tgz`);
     const edition = readFileSync(join(program.path, 'edition.tgz'));
     expect(edition.equals(readFileSync(join(autograder, 'source', 'typekv.tgz')))).toBe(true);
     const packed = filesOf(join(autograder, 'source', 'node_modules', 'typekv'));

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { callCluster } from '#server/supervisor/control-client';
-import { sampleCourse, writeCourse } from '#teach/own-tests/testing/sample-course';
+import { afterDeadline, sampleCourse, writeCourse } from '#teach/own-tests/testing/sample-course';
 
 import type { PageReader, Walk } from './page-reader';
 import {
@@ -114,7 +114,7 @@ export const WALKS: readonly Walk[] = [
       'mkdir teaching': receivePackage,
       'npx typekv class ../my-kv': (reader) =>
         reader.type('tar -czf ../my-kv.tar.gz -C node_modules/typekv/reference lab1'),
-      'npx typekv pack --without-solutions --reveal': ({ home }) => writeCourse(join(home, '..'), sampleCourse()),
+      'npx typekv pack --reveal': ({ home }) => writeCourse(join(home, '..'), afterDeadline(sampleCourse())),
       'npx typekv class ../submissions.zip --parts lab1 --dry-run': downloadFromCanvas,
     },
   },

@@ -6,7 +6,7 @@ import { AUTOGRADER_STEPS } from '#cli/checkout';
 import { BUILT } from '#cli/debug/programs';
 import type { PageEdition } from '#cli/docs/edition-page';
 import { SITES } from '#cli/docs/project-site';
-import { guidedStubs } from '#cli/pack/stub-texts';
+import { type Stubs, guidedStubs, stubTexts } from '#cli/pack/stub-texts';
 import { showProgress } from '#cli/progress/progress';
 import { EDITION } from '#grader/catalogue/course';
 import { GUIDED_STUBS } from '#grader/catalogue/course-part';
@@ -48,12 +48,13 @@ async function buildForStudents(dist: string): Promise<void> {
 
 /** Adds the folder `teach/` to `dist`: the pages for instructors, and the scripts that their commands write. */
 export async function buildForInstructors(dist: string): Promise<void> {
-  await buildPages(join(dist, SITES.instructors), { ...thisEdition(EDITION), kind: 'instructors' });
+  const stubs = await stubTexts(EDITION);
+  await buildPages(join(dist, SITES.instructors), { ...thisEdition(EDITION), kind: 'instructors' }, stubs);
   writeFileSync(join(dist, `${CLASS_PAGE_SCRIPT.name}.js`), htmlBundle(CLASS_PAGE_SCRIPT));
   for (const step of AUTOGRADER_STEPS) writeFileSync(join(dist, 'teach', `${step}.js`), await bundleStep(step));
 }
 
-async function buildPages(output: string, edition: PageEdition): Promise<void> {
+async function buildPages(output: string, edition: PageEdition, stubs?: Stubs): Promise<void> {
   // The bundler works in another process, so start it now. Its error is reported when its result is needed.
   const programs = playgroundAssets();
   programs.catch(() => undefined);
@@ -61,6 +62,6 @@ async function buildPages(output: string, edition: PageEdition): Promise<void> {
   const playground = async (library: Library): Promise<ReadonlyMap<string, string>> =>
     new Map([...(await programs), tasksScript(library, await guidedStubs(EDITION))]);
   await withCachedGenerators((generators) =>
-    buildSite({ output, edition, playground, generators, progress: showProgress }),
+    buildSite({ output, edition, stubs, playground, generators, progress: showProgress }),
   );
 }

@@ -14,14 +14,14 @@ const folder = mkdtempSync(join(tmpdir(), 'typekv-prepare-'));
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('prepack and prepare succeed in the package, and build nothing', () => {
+test('prepack, prepare and postpack succeed in the package, and build nothing', () => {
   for (const path of ['package.json', 'tools/package'])
     cpSync(join(PROJECT_ROOT, path), join(folder, path), { recursive: true });
   runNpm(folder, ['pack', '--ignore-scripts']);
   const archive = readdirSync(folder).find((name) => name.endsWith('.tgz'))!;
   execFileSync('tar', ['-xzf', archive], { cwd: folder });
 
-  for (const script of ['prepack', 'prepare']) runNpm(folder, ['--prefix', 'package', 'run', script]);
+  for (const script of ['prepack', 'prepare', 'postpack']) runNpm(folder, ['--prefix', 'package', 'run', script]);
 
   expect(readdirSync(join(folder, 'package')).sort()).toEqual(['package.json', 'tools']);
 });

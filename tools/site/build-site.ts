@@ -7,6 +7,7 @@ import { type NavigationGroup, navigationOf } from '#cli/docs/navigation';
 import { addToSite, checkWritable, writeSite } from '#cli/docs/write-site';
 import type { FirstPage } from '#cli/checkout';
 import { SIDEBAR_FILE, type SidebarGroup, hasFigure } from '#cli/docs/page-template';
+import type { Stubs } from '#cli/pack/stub-texts';
 import { EDITION } from '#grader/catalogue/course';
 import { thisEdition } from '#grader/edition';
 import { PROJECT_ROOT } from '#grader/root';
@@ -35,6 +36,11 @@ export interface BuildOptions {
    * is running.
    */
   readonly edition?: PageEdition;
+  /**
+   * The texts for the pages of the files of `labs/`. Default: those in `root`, or, in an edition for students, a
+   * placeholder for the student's own.
+   */
+  readonly stubs?: Stubs | undefined;
   /**
    * Makes the files that the page of the playground loads, by their paths in the site. Default: the site has no
    * playground.
@@ -106,7 +112,7 @@ async function readSite(options: BuildOptions, highlight: Highlighter): Promise<
   const { navigation = navigationOf(edition.kind) } = options;
   const library = await readDocuments({ root, navigation, highlight, edition, generators });
   const sidebar = sidebarOf(library.published, navigation);
-  const pages = pageRenderers(library, sidebar, root, edition);
+  const pages = pageRenderers(library, sidebar, root, edition, options.stubs);
   if (playground === undefined) return { library, sidebar, pages, playgroundFiles: () => Promise.resolve(new Map()) };
   pages.set(PLAYGROUND_PAGE, () => playgroundPage(sidebar));
   let files: Promise<ReadonlyMap<string, string>> | undefined;

@@ -5,6 +5,7 @@ import type { PageEdition } from '#cli/docs/edition-page';
 import { outputPath, sourcePath } from '#cli/docs/output-path';
 import { pageTemplate, type SidebarGroup } from '#cli/docs/page-template';
 import { OWN_FILE } from '#cli/docs/project-site';
+import type { Stubs } from '#cli/pack/stub-texts';
 import { escapeMarkup } from '#harness/report/story/html/escape';
 import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
@@ -21,6 +22,7 @@ export function pageRenderers(
   sidebar: readonly SidebarGroup[],
   root: string,
   edition: PageEdition,
+  stubs: Stubs | undefined,
 ): Map<string, () => string> {
   const { markdown, published, sources } = library;
   const links = published.map(linkTo);
@@ -32,10 +34,12 @@ export function pageRenderers(
     const body = hasPlayground ? withPlaygroundLink(html, page) : html;
     return pageTemplate({ page, title, body, headings, sidebar, previous: links[i - 1], next: links[i + 1] });
   };
+  const readSource = (file: string): string => stubs?.get(file) ?? decodeText(readFileSync(join(root, file)));
   const renderSource = (file: string): string => {
     // In a student's project, the files of labs/ are the student's own. Leave a placeholder, which `npx typekv docs`
     // fills in when it runs in that project.
-    const code = edition.kind === 'students' && file.startsWith('labs/') ? OWN_FILE : highlighted(markdown, root, file);
+    const isOwn = stubs === undefined && edition.kind === 'students' && file.startsWith('labs/');
+    const code = isOwn ? OWN_FILE : highlighted(markdown, file, readSource(file));
     const body = `<h1><code>${escapeMarkup(file)}</code></h1>\n${code}`;
     return pageTemplate({ page: sourcePath(file), title: file, body, headings: [], sidebar, wide: true });
   };
@@ -57,8 +61,7 @@ function withPlaygroundLink(body: string, page: string): string {
 /**
  * A source file as highlighted HTML. Each linked source file gets a page, so that links work without the repository.
  */
-function highlighted(markdown: Markdown, root: string, file: string): string {
-  const text = decodeText(readFileSync(join(root, file)));
+function highlighted(markdown: Markdown, file: string, text: string): string {
   const language = extname(file).slice(1);
   const known = (LANGUAGES as readonly string[]).includes(language) ? language : 'text';
   const fence = '`'.repeat(10);

@@ -1,4 +1,4 @@
-/** Goal: an instructor can publish a site without solutions: `npx typekv docs --without-solutions`. */
+/** Goal: an instructor can publish a site without solutions: `npx typekv docs --output DIR`. */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { inflateSync } from 'node:zlib';
@@ -29,7 +29,7 @@ test('the program of the figures has no function that only the reference has', a
 
 test('the playground has the reference of the chosen parts, and of no other', () => {
   const referenceIn = (folders: readonly string[]): string[] => {
-    const script = new Map(codeScripts(new Set(folders))).get('assets/playground/reference.js');
+    const script = new Map(codeScripts(new Set(folders), new Map())).get('assets/playground/reference.js');
     const packed = script?.split("'")[1];
     return packed === undefined
       ? []

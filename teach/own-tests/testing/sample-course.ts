@@ -55,6 +55,11 @@ ${testSource(
   };
 }
 
+/** Gives the assignment `store` a deadline that is over, so that its part can be revealed. */
+export function afterDeadline(course: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  return { ...course, 'course.yml': course['course.yml']!.replace('  store:\n', '$&    deadline: 2001-01-01 12:00\n') };
+}
+
 /**
  * A course with the own lab `add-one`, which has 7 points, and the assignment `a`. `SECRET` is in every file of the lab
  * that students must not get.

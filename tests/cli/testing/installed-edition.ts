@@ -30,9 +30,7 @@ export async function installEdition(): Promise<void> {
   const withNewestNpm = new UserFolder(student.path, [await installManager(NEWEST_NPM)]);
   const course = sampleCourse();
   writeCourse(join(student.path, 'course'), { ...course, 'course.yml': `guesses: false\n${course['course.yml']!}` });
-  await withNewestNpm.output(
-    `${TYPEKV_OF_CHECKOUT} pack --without-solutions --course course/course.yml --out typekv.tgz`,
-  );
+  await withNewestNpm.output(`${TYPEKV_OF_CHECKOUT} pack --course course/course.yml --out typekv.tgz`);
   await withNewestNpm.output('npx --yes --prefer-offline ./typekv.tgz init my-kv');
 }
 

@@ -10,7 +10,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { COURSE_PARTS, PARTS } from '#kit/parts';
 import type { Library } from '#tools/site/read-documents';
 
-import { taskList } from './task-list';
+import { filesInLabs, taskList } from './task-list';
 import { readOurPages } from './testing/our-pages';
 
 let tasks: Tasks['byPart'];
@@ -19,7 +19,7 @@ let pages: Library;
 
 beforeAll(async () => {
   pages = await readOurPages();
-  tasks = taskList(pages).byPart;
+  tasks = taskList(pages, filesInLabs()).byPart;
 });
 
 test('each task of a lesson is in the playground, with all its text up to the next section', () => {

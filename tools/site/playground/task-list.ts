@@ -3,9 +3,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { Task, Tasks } from '#browser/playground/page/tasks/task';
-import { sourcesIn } from '#cli/debug/solution-files';
+import { below, sourcesIn } from '#cli/debug/solution-files';
 import { outputPath } from '#cli/docs/output-path';
 import type { Heading } from '#cli/docs/page-template';
+import type { Stubs } from '#cli/pack/stub-texts';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { taskOf } from '#grader/next/task-order';
 import { PROJECT_ROOT } from '#grader/root';
@@ -28,17 +29,17 @@ interface Stub {
   readonly text: string;
 }
 
+/** The files of this checkout's `labs/`. They may have the user's work, so a site for others must not use them. */
+export function filesInLabs(): Stubs {
+  return new Map(Object.entries(below('labs', sourcesIn(join(PROJECT_ROOT, 'labs')))));
+}
+
 /** The script that gives the tasks to the playground, and its path in the site. */
-export function tasksScript(
-  pages: Pages,
-  stubFiles?: ReadonlyMap<string, string>,
-): readonly [path: string, text: string] {
+export function tasksScript(pages: Pages, stubFiles: Stubs): readonly [path: string, text: string] {
   return ['assets/playground/tasks.js', `globalThis.TYPEKV_TASKS = ${JSON.stringify(taskList(pages, stubFiles))};\n`];
 }
 
-/** @param stubFiles the text of each stub, by its path: `labs/lab1/raw-api.ts`. Default: the files in `labs/` */
-export function taskList(pages: Pages, stubFiles?: ReadonlyMap<string, string>): Tasks {
-  const files = stubFiles ?? Object.entries(sourcesIn(join(PROJECT_ROOT, 'labs')));
+export function taskList(pages: Pages, files: Stubs): Tasks {
   const stubs = [...files].flatMap(([path, source]) =>
     [...source.matchAll(/NotImplemented\('([^']*)'\)/g)].map(([, text]) => ({
       path: path.replace(/^labs\//, ''),

@@ -12,7 +12,7 @@ import { CHROMIUM } from '#harness/report/testing/chromium';
 import { PART_FOLDERS } from '#kit/parts';
 import { playgroundAssets } from '#tools/site/playground/playground-assets';
 import { playgroundPage } from '#tools/site/playground/playground-page';
-import { tasksScript } from '#tools/site/playground/task-list';
+import { filesInLabs, tasksScript } from '#tools/site/playground/task-list';
 import { siteAssets } from '#tools/site/site-assets';
 
 import { readOurPages } from './our-pages';
@@ -54,13 +54,18 @@ export interface TabOptions {
 
 /** The files of the playground besides its page. */
 export async function playgroundFiles(options: { hasReference: boolean }): Promise<ReadonlyMap<string, string>> {
-  return withPlaygroundData(await playgroundAssets(), new Set(options.hasReference ? PART_FOLDERS : []), 'full');
+  return withPlaygroundData(
+    await playgroundAssets(),
+    new Set(options.hasReference ? PART_FOLDERS : []),
+    filesInLabs(),
+    'full',
+  );
 }
 
 /** Writes a site that has only the playground, and returns its temporary folder. */
 export async function writePlayground(assets: ReadonlyMap<string, string>): Promise<string> {
   const home = mkdtempSync(join(tmpdir(), 'typekv-playground-'));
-  const tasks = tasksScript(await readOurPages());
+  const tasks = tasksScript(await readOurPages(), filesInLabs());
   writeSite(home, new Map([['playground.html', playgroundPage([])], tasks, ...siteAssets(), ...assets]));
   return home;
 }
