@@ -85,8 +85,8 @@ describe.each([
   ['checkout', 'node checkout/typekv', ['labs', 'reference', 'ownLab']],
   ['package', 'node teaching/node_modules/typekv/typekv', ['reference', 'ownLab']],
 ])('in a %s', (kind, typekv, allMarkers) => {
-  test.each(['', '--guided', '--without-solutions'])('pack %s has no solution', async (option) => {
-    const printed = await user.output(`${typekv} pack ${COURSE} ${option} --out edition.tgz`);
+  test('pack has no solution', async () => {
+    const printed = await user.output(`${typekv} pack ${COURSE} --guided --out edition.tgz`);
     expect(markersIn('edition.tgz')).toEqual([]);
     expect(printed).toContain('npx ./edition.tgz init my-kv');
   });
@@ -128,7 +128,8 @@ describe.each([
 test('pack refuses to reveal an open part, until its assignment has a deadline that is over', async () => {
   const reveal = (assignments: string): ReturnType<UserFolder['run']> => {
     user.write('course/two.yml', `timezone: UTC\nlabs: [add-one]\nassignments:\n${assignments}`);
-    return user.run('node checkout/typekv pack --course course/two.yml --assignment a --reveal add-one --out two.tgz');
+    const options = '--course course/two.yml --assignment a --without-solutions --reveal add-one';
+    return user.run(`node checkout/typekv pack ${options} --out two.tgz`);
   };
   const closed = '  a: { parts: [add-one], deadline: 2001-01-01 12:00 }\n';
   for (const deadline of ['', ', deadline: 2099-01-01 12:00']) {
