@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 
 import { asJson, gradescope } from '#grader/output/write-results';
 import type { GradeResults } from '#grader/run/results';
-import { type Check, fields, optional } from '#grader/shapes';
+import { type Check, fields, optional, table, text } from '#grader/shapes';
 import { assert } from '#kit/assert';
 import { visibleTexts } from '#kit/visible-text';
 import { removeFolder, removeIfEmpty, removeIfExists, replaceFile, writeFiles } from '#server/system/files';
@@ -14,7 +14,7 @@ import { unlistedFiles } from '#teach/stored/convert-class';
 import { type FolderUse, refuseForeignFolder } from '#teach/stored/folder-lock';
 import { DamagedFile, readStoredJson, writeWhole } from '#teach/stored/stored-files';
 
-import { moveAside, readHashes, recordPaths, releasePaths, removeFiles, syncFoldersOf } from './own-files';
+import { fileHash, isOwnFile, moveAside, removeFiles, syncFoldersOf } from './own-files';
 import { CLASS_FILE, FINISHED, readClassFile, recordPath } from './read-results';
 import type { ClassTimes, SubmissionResult, SubmissionTimes } from './results';
 import type { SubmissionHead } from './submission-result';
@@ -64,6 +64,7 @@ const VIEWS = [
   ...['index.html', 'similar.html', 'class.csv', 'import-blackboard.csv'],
   ...['canvas', 'moodle', 'brightspace'].flatMap((platform) => [`import-${platform}.csv`, `feedback-${platform}.zip`]),
 ];
+const HASHES = '_hashes';
 const TIMES_FILE = 'times.json';
 
 export const CLASS_USE: FolderUse = { command: 'class', marker: FINISHED };
@@ -84,7 +85,6 @@ export class ClassFolder {
   /** @throws DamagedFile if `writeClass` would meet one */
   check(): void {
     readTimes(this.path);
-    readHashes(this.path);
     for (const name of listNames(join(this.path, FINISHED)))
       if (name.endsWith('.files.json')) writtenFiles(this.path, basename(name, '.files.json'));
   }
@@ -199,7 +199,7 @@ export class ClassFolder {
     const file = join(this.path, CLASS_FILE);
     const earlier = readClassFile(file)?.submissions ?? [];
     const replaced = [...earlier.filter(({ key }) => !rows.has(key)), ...staged.submissions];
-    releasePaths(this.path, this.ownPaths([...replaced, ...rows.values()], replaced));
+    this.release(this.ownPaths([...replaced, ...rows.values()], replaced));
     for (const name of VIEWS) removeIfExists(join(this.path, name));
     makeFolder(join(this.path, 'submissions'));
     for (const before of earlier) {
@@ -220,17 +220,26 @@ export class ClassFolder {
     writeWhole(join(this.path, TIMES_FILE), asJson({ ...times, submissions }));
   }
 
-  /** Call it when the views are written, so that the next run can tell what the staff has changed. */
+  /** Records the hashes of our files when the views are written. A file that this run has kept keeps its hash. */
   recordFiles({ submissions }: StoredResults): void {
-    recordPaths(this.path, this.ownPaths(submissions, submissions));
+    const hashes = this.readCache<Record<string, string>>(HASHES, table(text)) ?? {};
+    const withHash = (path: string): string[] => [path, hashes[path] ?? fileHash(join(this.path, path))];
+    this.writeRecord(HASHES, Object.fromEntries(this.ownPaths(submissions, submissions).map(withHash)) as object);
   }
 
-  /** The views, the pages of some rows, and the other files of some. */
+  /** Before we write or remove these paths, moves the staff's files aside, and forgets the hashes. */
+  private release(paths: readonly string[]): void {
+    const hashes = this.readCache<Record<string, string>>(HASHES, table(text)) ?? {};
+    for (const path of paths) if (!isOwnFile(this.path, path, hashes[path])) moveAside(join(this.path, path));
+    for (const path of paths) delete hashes[path];
+    this.writeRecord(HASHES, hashes);
+  }
+
   private ownPaths(withPage: readonly { key: string }[], withFiles: readonly { key: string }[]): string[] {
-    const filesIn = (key: string, folder: string): string[] =>
-      writtenNames(this.path, { key, folder }).map((name) => `${folder}/${name}`);
-    const pages = withPage.map(({ key }) => `submissions/${key}/index.html`);
-    return [...VIEWS, ...pages, ...withFiles.flatMap(({ key }) => filesIn(key, `submissions/${key}`))];
+    const files = withFiles.flatMap(({ key }) =>
+      writtenNames(this.path, { key, folder: `submissions/${key}` }).map((name) => `submissions/${key}/${name}`),
+    );
+    return [...VIEWS, ...withPage.map(({ key }) => `submissions/${key}/index.html`), ...files];
   }
 
   /** Saves something for later runs. See `readRecord`. */

@@ -1,63 +1,29 @@
-/**
- * Tells the staff's files from ours, in a folder of results. A run ends by recording a hash of each file that it has
- * written. If the file differs later, somebody has edited or replaced it.
- */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { asJson } from '#grader/output/write-results';
-import { table, text } from '#grader/shapes';
 import { removeIfEmpty, removeIfExists, replaceFile, syncFolder } from '#server/system/files';
-import { readStoredJson, writeWhole } from '#teach/stored/stored-files';
-
-import { recordPath } from './read-results';
-
-const HASHES = '_hashes';
 
 /** Earlier versions and interrupted runs have recorded no hash. Then we recognize these files by their form. */
 const FORMS: readonly (readonly [path: RegExp, content: RegExp])[] = [
   [/(?:^|\/)(?:index|similar)\.html$/, /script-src 'nonce-/],
   [/^class\.csv$/, /^\ufeffname,key,/],
-  [/^import-/, /^\ufeff|^Student,ID,SIS|,#\r\n/],
-  [/^feedback-/, /^PK/],
+  [/^(?:import|feedback)-/, /^(?:\ufeff|Student,ID,SIS|PK)|,#\r\n/],
 ];
 
-/** Moves aside those of some files that are the staff's. Call it before these paths are written or removed. */
-export function releasePaths(out: string, paths: readonly string[]): void {
-  const hashes = readHashes(out);
-  for (const path of paths) {
-    const content = contentOf(join(out, path));
-    const hasOurForm = FORMS.every(([name, form]) => !name.test(path) || form.test(String(content)));
-    if (hashes.has(path) ? hashes.get(path) !== hashOf(content) : !hasOurForm) moveAside(join(out, path));
-  }
-  for (const path of paths) hashes.delete(path);
-  writeHashes(out, hashes);
+/** Whether the staff has not edited or replaced a file. `hash` is its `fileHash` after the run that wrote it. */
+export function isOwnFile(out: string, path: string, hash: string | undefined): boolean {
+  if (hash !== undefined) return hash === fileHash(join(out, path));
+  return FORMS.every(([name, form]) => !name.test(path) || form.test(String(contentOf(join(out, path)))));
 }
 
-/** Records our files, or that we have written none at a path. A file that was not released keeps its hash. */
-export function recordPaths(out: string, paths: readonly string[]): void {
-  const hashes = readHashes(out);
-  writeHashes(out, new Map(paths.map((path) => [path, hashes.get(path) ?? hashOf(contentOf(join(out, path)))])));
+export function fileHash(file: string): string {
+  return createHash('sha256').update(contentOf(file)).digest('hex');
 }
 
 function contentOf(file: string): Buffer | string {
   if (!existsSync(file)) return '';
   return statSync(file).isFile() ? readFileSync(file) : 'a folder';
-}
-
-function hashOf(content: Buffer | string): string {
-  return createHash('sha256').update(content).digest('hex');
-}
-
-/** @throws DamagedFile */
-export function readHashes(out: string): Map<string, string> {
-  const stored = readStoredJson<Record<string, string>>(recordPath(out, HASHES), table(text), 'delete it');
-  return new Map(Object.entries(stored ?? {}));
-}
-
-function writeHashes(out: string, hashes: ReadonlyMap<string, string>): void {
-  writeWhole(recordPath(out, HASHES), asJson(Object.fromEntries(hashes)));
 }
 
 /** Removes files of a folder, and then the folders that this leaves empty. */

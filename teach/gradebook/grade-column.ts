@@ -115,11 +115,8 @@ export function worksheetColumn(roster: Roster | undefined): GradeColumn {
     );
   const { cells, line } = people[0]!;
   const possible = numberIn(cells[max]!);
-  if (possible === undefined)
-    throw new UsageError(
-      `--roster ${file}: line ${line}: "${headers[max]}" is "${cells[max]}", which is not a number such as 100.00. ` +
-        'Download the worksheet again, and do not save it in a spreadsheet.',
-    );
+  const mistake = `line ${line}: "${headers[max]}" is "${cells[max]}", which is not a number such as 100.00`;
+  if (possible === undefined) throw new UsageError(`--roster ${file}: ${mistake}. Download the worksheet again.`);
   return { header: headers[index]!, title: headers[index]!, index, possible };
 }
 
