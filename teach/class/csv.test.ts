@@ -8,14 +8,14 @@ test('there is one row for each submission, with its points by part and test', (
   const [header, ...others] = rows(classCsv(sampleClass));
   expect(header).toBe(
     '\ufeffname,key,state,points,lab1,lab1/put-then-get,lab1/crash,notes,type errors,' +
-      'score,days late,id,email,login,members,attempt,handed in,repository,commit,source,unsafe',
+      'score,days late,id,email,login,members,attempt,handed in,repository,commit,source,unsafe,withheld',
   );
   expect(others).toEqual([
-    '"Ada Çelik",ada,graded,20,20,5,15,,0,,,,,,,,,,,ada.zip,',
-    `"'=1+1",ben,graded,5,5,5,0,,4,,,,,,,,,,,ben.zip,durability`,
-    '"<i>b</i>",b-i-b,graded,0,0,0,0,The file lab1/raw-api.ts is missing.,,,,,,,,,,,,b-i-b.zip,',
-    'eva,eva,unreadable,,,,,The archive is damaged.,,,,,,,,,,,,eva.zip,',
-    'finn,finn,no verdict,,,,,The grade took more than 30 minutes.,,,,,,,,,,,,finn.zip,',
+    '"Ada Çelik",ada,graded,20,20,5,15,,0,,,,,,,,,,,ada.zip,,',
+    `"'=1+1",ben,graded,5,5,5,0,,4,,,,,,,,,,,ben.zip,durability,`,
+    '"<i>b</i>",b-i-b,graded,0,0,0,0,The file lab1/raw-api.ts is missing.,,,,,,,,,,,,b-i-b.zip,,',
+    'eva,eva,unreadable,,,,,The archive is damaged.,,,,,,,,,,,,eva.zip,,',
+    'finn,finn,no verdict,,,,,The grade took more than 30 minutes.,,,,,,,,,,,,finn.zip,,',
     '',
   ]);
 });
@@ -40,7 +40,7 @@ test('a row has the score, the ids, the attempt, the repository and the commit, 
   });
   expect(row.split(',').slice(9)).toEqual([
     ...['18', '1', '101', `"'=a@example.com"`, `"'@ada"`, `"'+Ada (101); Ben"`, '2', '2026-10-01T12:00:00'],
-    ...['https://git.example/ada/my-kv', 'abc123', 'ada.zip', ''],
+    ...['https://git.example/ada/my-kv', 'abc123', 'ada.zip', '', ''],
   ]);
 });
 
@@ -58,5 +58,5 @@ test.each([
   ['\u001b[31mred', '"�[31mred"'],
   ['Žofie O’Neill', '"Žofie O’Neill"'],
 ])('the name %j is text in a cell of its own: %s', (name, cell) => {
-  expect(rowOf({ name })).toBe(`${cell},ada,graded,20,20,5,15,,0,,,,,,,,,,,ada.zip,`);
+  expect(rowOf({ name })).toBe(`${cell},ada,graded,20,20,5,15,,0,,,,,,,,,,,ada.zip,,`);
 });

@@ -57,6 +57,7 @@ const LAST_COLUMNS: Readonly<Record<string, (submission: SubmissionResult) => Ce
   commit: ({ repository }) => repository?.commit,
   source: ({ source }) => source,
   unsafe: ({ tests }) => unsafeProperties(tests).join('; '),
+  withheld: ({ isWithheld }) => isWithheld && 'not confirmed',
 };
 
 /** The row of a submission. Without a grade, its points are empty rather than 0. */

@@ -157,10 +157,11 @@ class ClassGrading {
   }
 
   async grade(submission: Submission): Promise<FinishedSubmission> {
-    const { people, byHand, personal, rosterProblem } = submission;
+    const { people, byHand, personal, rosterProblem, namesake } = submission;
     const best = await this.bestOfRivals(submission);
     if (best === undefined) return this.gradeOne(submission);
-    const { result, times } = await this.gradeOne({ ...best.submission, people, byHand, personal, rosterProblem });
+    const chosen = { ...best.submission, people, byHand, personal, rosterProblem, namesake };
+    const { result, times } = await this.gradeOne(chosen);
     return { result: { ...result, gradedAttempts: best.gradedAttempts }, times };
   }
 

@@ -1,19 +1,15 @@
 /** What the instructor must look at. The terminal, the overview and the exit code all follow this one list. */
 import { EXIT, type ExitCode } from '#cli/exit-codes';
+import { whyWithheld } from '#teach/course/confirmations';
+import { aboutNamesake } from '#teach/course/reasons-to-check';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
 import { nameWithId } from './describe';
 import { needsScore } from './personal-grades';
-import type { SubmissionOrigin, SubmissionState } from './results';
+import type { SubmissionOrigin, SubmissionResult, SubmissionState } from './results';
 
 /** A row of the results. Before the grade, a row without a problem has no state. */
-export interface ProblemRow extends SubmissionOrigin {
-  readonly state?: SubmissionState;
-  readonly reason?: string | null;
-  readonly toCheck?: string;
-  readonly unexplained?: string;
-  readonly leftToTerm?: string;
-}
+export type ProblemRow = SubmissionOrigin & Partial<SubmissionResult>;
 
 export interface Problem {
   /** The student with the id by which the course file names them, or the path of a file. */
@@ -23,7 +19,7 @@ export interface Problem {
   readonly row?: ProblemRow;
 }
 
-export const TO_CHECK = 'Graded by the rules: check that this is fair';
+export const TO_CHECK = 'Not imported: confirm or replace these scores';
 
 /** Problems of one kind. */
 export interface ProblemGroup {
@@ -44,9 +40,7 @@ export function problemGroups(
 ): ProblemGroup[] {
   const inState = (state: SubmissionState): Problem[] => findProblems(rows, (row) => reasonForState(row, state));
   const unmatched = findProblems(rows, reasonOfRoster);
-  const open = findProblems(rows, ({ state, leftToTerm }) => (state === 'missing' ? undefined : leftToTerm));
-  const doubtful = findProblems(rows, ({ toCheck }) => toCheck);
-  const incomplete = findProblems(rows, ({ unexplained }) => unexplained);
+  const doubtful = findProblems(rows, (row) => reasonToConfirm(row, rows));
   const unclaimed = account
     .filter(({ use }) => use === 'ambiguous')
     .map(({ path, reason }) => ({ subject: path, reason }));
@@ -61,9 +55,7 @@ export function problemGroups(
     { title: 'Not on the roster: find out who they are', exitCode: EXIT.failed, problems: unmatched },
     { title: 'Files without a student: find out whose they are', exitCode: EXIT.failed, problems: unclaimed },
     { title: 'The course file: correct or complete it', exitCode: EXIT.failed, problems: courseProblems },
-    { title: TO_CHECK, exitCode: EXIT.pass, problems: doubtful },
-    { title: 'Graded, but an explanation is missing', exitCode: EXIT.pass, problems: incomplete },
-    { title: 'No score here: npx typekv term gives it', exitCode: EXIT.pass, problems: open },
+    { title: TO_CHECK, exitCode: EXIT.failed, problems: doubtful },
     { title: 'Nothing handed in', exitCode: EXIT.pass, problems: inState('missing') },
   ].filter(({ problems }) => problems.length > 0);
 }
@@ -85,6 +77,12 @@ function reasonForState(row: ProblemRow, state: SubmissionState): string | undef
   const judged = state === 'missing' ? { ...row, byHand: undefined } : row;
   if (!needsScore(judged)) return undefined;
   return row.reason ?? '';
+}
+
+/** Why the score of a row is withheld; `undefined` if it is not. */
+export function reasonToConfirm(row: ProblemRow, rows: readonly ProblemRow[]): string | undefined {
+  if (row.isWithheld !== true) return undefined;
+  return whyWithheld([row.toCheck, aboutNamesake(row, rows)], row.score ?? row.earned!, row.confirmedScore);
 }
 
 /** Why a row does not match the roster. That is no problem if all its students have withdrawn. */

@@ -1,9 +1,11 @@
 /** The steps of `class` before the grade: find the students, choose the attempt of each, and take its files. */
 import type { Selection } from '#grader/run/plan/plan';
+import { UsageError } from '#grader/usage-error';
+import { visibleText } from '#kit/visible-text';
 import { type CountingWork, type RowSettings, countingWork, countingWorks } from '#teach/course/counting-work';
-import type { Assignment } from '#teach/course/course';
+import type { Assignment, Confirmation } from '#teach/course/course';
 import { knownGroup } from '#teach/course/group-members';
-import { type KnownRow, matchSettings, undatedProblems } from '#teach/course/match-settings';
+import { type KnownRow, matchConfirmations, matchSettings, undatedProblems } from '#teach/course/match-settings';
 import { checkedMaximum, timingOf } from '#teach/course/work-score';
 import { identitiesOf, missingRow, withRoster } from '#teach/gradebook/class-gradebook';
 import { Gradebook } from '#teach/gradebook/gradebook';
@@ -32,6 +34,8 @@ export interface ReadClassOptions {
   readonly selection: Selection;
   readonly assignment?: Assignment;
   readonly roster?: Roster;
+  /** The confirmations of a run without a course file. */
+  readonly confirmations?: readonly Confirmation[];
   /** The column of the gradebook that gets the grades. */
   readonly column?: string;
   /** List remote repositories without cloning them. */
@@ -65,6 +69,9 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
       isMissing: i >= students.length,
     }));
     const course = options.assignment && matchSettings(options.assignment, rows);
+    const confirmed = matchConfirmations(options.assignment?.confirmations ?? options.confirmations ?? [], rows);
+    const [nobody] = course === undefined ? confirmed.problems : [];
+    if (nobody !== undefined) throw new UsageError(visibleText(`${nobody.subject}: ${nobody.reason}`));
     const kept = regrade?.standIns(students, keys, course?.settings);
     const submissions: Submission[] = [];
     // The readers share one iterator, so each student is read once.
@@ -72,10 +79,12 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     const readRemaining = async (): Promise<void> => {
       for (const [i, student] of unread) {
         const submission = kept?.[i] ?? (await submissionOf(student, keys[i]!, options, course?.settings[i]));
-        submissions[i] = { ...submission, rosterProblem: student.rosterProblem };
+        submissions[i] = { ...submission, rosterProblem: student.rosterProblem, namesake: student.namesake };
       }
     };
     await Promise.all(Array.from({ length: READERS }, readRemaining));
+    // Only the files show whether a name must replace a row. If so, the class has one more row, and is matched again.
+    if (regrade?.separateNamesakes(submissions) === true) return await regrade.explaining(readClass(paths, options));
     submissions.push(...missing.map((person, i) => missingRow(person, keys[students.length + i]!)));
     const known = submissions.map((submission, i) => {
       const { people, problem } = gradebook.match?.students[i] ?? { people: [missing[i - students.length]!] };
@@ -90,8 +99,15 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
       const members = groups[i]?.members.map(([first]) => first!) ?? [submission];
       return { ...submission, people: entries, byHand, personal: personal && personalGrades(members, personal) };
     });
-    const courseProblems = course && [...course.problems, ...undatedProblems(known)];
-    return { submissions: known, readAt, account: download.account, courseProblems, gradebook };
+    const courseProblems = course && [...course.problems, ...confirmed.problems, ...undatedProblems(known)];
+    return {
+      submissions: known,
+      readAt,
+      account: download.account,
+      courseProblems,
+      gradebook,
+      confirmed: confirmed.scores,
+    };
   } finally {
     download.discard();
   }
@@ -131,7 +147,7 @@ async function readAttempt(
   const attempt = work?.attempt ?? attempts.at(-1)!;
   const handIn = await readWork(attempt, options, work);
   const { files, partsWithWork, notes, account, repository, isUntouched, problem, timing } = handIn;
-  const { source, time, isLate } = attempt;
+  const { source, time, isLate, lateSeconds } = attempt;
   // The instructor's choice of files replaces an incomplete attempt.
   const damage = work?.options.use === undefined ? attempt.damage : undefined;
   const incomplete = damage === undefined ? undefined : { state: 'unreadable' as const, reason: damage };
@@ -152,13 +168,14 @@ async function readAttempt(
     repository,
     isUntouched,
     timing,
-    attempt: { number: attempts.indexOf(attempt) + 1, count: attempts.length, time, isLate },
+    attempt: { number: attempts.indexOf(attempt) + 1, count: attempts.length, time, isLate, lateSeconds },
     choice: work && {
       attempts: attempts.map((each) => ({
         time: each.time,
         isLate: each.isLate,
         extension: each.extension,
         unclearDeadline: each.unclearDeadline,
+        lateSeconds: each.lateSeconds,
         ...(named.includes(each) && { isNamed: true as const }),
       })),
       commit: work.commitRule,

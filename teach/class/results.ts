@@ -104,6 +104,8 @@ export interface SubmissionOrigin extends Identity {
   readonly isGroup?: true;
   /** Why the student, or a member of the group, was not found on the roster. */
   readonly rosterProblem?: string;
+  /** The key of an earlier row with other files, if only the name connects the two. */
+  readonly namesake?: string;
   /** The people of the roster who get the grade. Empty if the roster assigns another hand-in to the author. */
   readonly people?: readonly RosterEntry[];
   /** What decided the attempt and the commit. Only with a course file. */
@@ -141,6 +143,8 @@ export interface CountedAttempt {
   readonly time?: string;
   /** Whether the platform says that it is late. */
   readonly isLate?: boolean;
+  /** The delay that Moodle's worksheet states; 0 if it does not call the hand-in late. */
+  readonly lateSeconds?: number;
 }
 
 /** With these facts, `term` sees whether a changed course file would choose other work. */
@@ -195,8 +199,12 @@ export interface SubmissionResult extends SubmissionOrigin {
   readonly score?: number;
   /** How late it is by the deadline of the course file. Only if it is late. */
   readonly lateness?: Lateness;
-  /** Why the instructor should look at the grade, although it follows the rules. */
+  /** Why the grade is doubtful. */
   readonly toCheck?: string;
+  /** The score that the instructor has confirmed for a doubtful grade; without a course file, the points. */
+  readonly confirmedScore?: number;
+  /** Present if the grade is doubtful and not confirmed. Do not import it. */
+  readonly isWithheld?: true;
   /** What is missing from the explanations, such as a report, and why. The points do not depend on it. */
   readonly unexplained?: string;
   /** The advice about costs, as in `parts[].costs` of a grade. Present only if there is some. It changes no points. */

@@ -2,9 +2,10 @@ import type { GradeResults, TestResult } from '#grader/run/results';
 
 import type { JobEnd } from './jobs/job';
 import { figuresSection } from './overview/figures-section';
-import { problemGroups } from './problems';
 import type { ClassResults, ClassTest, SubmissionResult } from './results';
 import { gradedResult } from './submission-result';
+import { gradeSummary } from './summary';
+import { sampleClass } from './testing/sample-class';
 
 const TESTS: readonly ClassTest[] = [
   { id: 'lab7a/gate', part: 'lab7a', name: 'gate', points: 30, references: '', gate: true },
@@ -51,12 +52,12 @@ test('a dropped test needs no verdict, and the other tests keep their points', (
   expect(rows).toMatchObject([{ state: 'no verdict' }, { state: 'graded', earned: 70 }]);
 });
 
-test('a failure whose report could not be made keeps its verdict, and is listed for the instructor', () => {
+test('a failure whose report could not be made keeps its verdict, and the instructor is told', () => {
   const results = { parts: [{ tests: [{ id: 'lab7a/gate', verdict: 'violation' }] }] };
   const omissions = [{ stage: 'report', reason: 'Cannot find module' }];
   const end = { kind: 'graded', results, reports: [], omissions };
   const row = gradedResult(submissions[0]!, TESTS.slice(0, 1), end as unknown as JobEnd);
   expect(row.state).toBe('graded');
   const reason = 'TypeKV had to leave out the report. This costs no points. (Cannot find module)';
-  expect(problemGroups([row])).toMatchObject([{ problems: [{ reason }] }]);
+  expect(gradeSummary({ ...sampleClass, submissions: [row] }, 'index.html').lines.join(' ')).toContain(reason);
 });

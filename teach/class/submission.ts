@@ -33,6 +33,8 @@ export interface FoundClass {
   readonly account: readonly FileAccount[];
   /** Writes the file for the learning platform. Its students are the first of `submissions`, in the same order. */
   readonly gradebook?: Gradebook;
+  /** The scores that the instructor has confirmed, by key. */
+  readonly confirmed?: ReadonlyMap<string, readonly number[]>;
   /** What the instructor must correct or add in the course file. */
   readonly courseProblems?: readonly CourseProblem[];
 }

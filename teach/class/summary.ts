@@ -35,7 +35,12 @@ export function gradeSummary(
   const graded = handedIn.filter(({ state }) => state === 'graded');
   const count = ofThisRun.length === 0 ? '' : `Graded ${share(graded.length, handedIn.length)}. `;
   const total = `${count}Open ${page}.`;
-  return { lines: [...groups.flatMap(problemLines), '', total], exitCode: exitCodeOf(groups) };
+  const open = submissions.filter(({ state, leftToTerm }) => state !== 'missing' && leftToTerm !== undefined).length;
+  const omissions = new Set(submissions.flatMap(({ unexplained }) => unexplained ?? []));
+  return withRemarks({ lines: [...groups.flatMap(problemLines), '', total], exitCode: exitCodeOf(groups) }, [
+    ...(open === 0 ? [] : [`Only npx typekv term gives the score of ${quantity(open, 'submission')}.`]),
+    ...Array.from(omissions, (omission) => `Graded, but an explanation is missing. ${omission}`),
+  ]);
 }
 
 /** Lists the stored grades that a run has changed. The list is never shortened. */
@@ -120,7 +125,7 @@ function reasonLines(reason: string, row: ProblemRow | undefined): string[] {
   const names = new Set(paths.flatMap((path) => path.split('/')).filter((name) => /\S +\S/.test(name)));
   const longestFirst = [...names].sort((left, right) => right.length - left.length);
   const joined = longestFirst.reduce((text, name) => text.split(name).join(name.replaceAll(' ', '\0')), reason);
-  return indented(joined.replace(/('[a-z-]+:) (?=\w+')/g, '$1\0'), 4).map((line) => line.replaceAll('\0', ' '));
+  return indented(joined.replace(/('[a-z-]+:|--remove) (?=\w)/g, '$1\0'), 4).map((line) => line.replaceAll('\0', ' '));
 }
 
 function share(count: number, total: number): string {

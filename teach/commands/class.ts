@@ -37,7 +37,8 @@ import { type Summary, changedGradeLines, dryRunSummary, gradeSummary, withRemar
 import { typeErrorsOf } from '#teach/class/type-errors';
 import { writeViews } from '#teach/class/write-views';
 import { withScores } from '#teach/course/class-scores';
-import type { Assignment } from '#teach/course/course';
+import { gradeToImport, howToConfirm, parseConfirmations, withConfirmations } from '#teach/course/confirmations';
+import type { Assignment, Confirmation } from '#teach/course/course';
 import {
   COURSE_RULES,
   type CourseFlags,
@@ -54,6 +55,7 @@ import { userName, withFolderLock } from '#teach/stored/folder-lock';
 interface ClassFlags extends QueueFlags, CourseFlags, GradeOptions {
   readonly out?: string;
   readonly remove?: string;
+  readonly confirm?: string;
   readonly dryRun?: boolean;
   readonly parts?: string;
   readonly roster?: string;
@@ -74,6 +76,7 @@ export function define(command: Command): Action {
         'interrupted run. The results of students who are not in this run are kept',
     )
     .addOption(listOption('--remove <keys>', 'remove these students from the results in --out (comma-separated keys)'))
+    .addOption(listOption('--confirm <key=points>', 'import these doubtful points (comma-separated)'))
     .option(
       '--dry-run',
       'list the students, the use of each file and the problems; grade nothing, write nothing, and clone no ' +
@@ -123,6 +126,7 @@ export const optionRules: OptionRules<ClassFlags> = {
   ...SANDBOX_RULES,
   ...QUEUE_RULES,
   remove: ({ out }) => out === undefined && 'without --out',
+  confirm: ({ course }) => course !== undefined && "with --course. Use the assignment's setting confirm",
   ...sameRule(
     ['minutes', 'workers'],
     ({ queue }: ClassFlags) => queue !== undefined && 'with --queue. Give it to npx typekv worker',
@@ -137,6 +141,7 @@ const NO_GRADE =
 interface ClassRun {
   readonly paths: readonly string[];
   readonly remove: readonly string[];
+  readonly confirmations: readonly Confirmation[];
   readonly assignment: Assignment | undefined;
   readonly selection: Selection;
   readonly earlier: ClassResults | undefined;
@@ -147,7 +152,8 @@ interface ClassRun {
 async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<ExitCode> {
   const options = gradeOptionsIn(flags);
   const remove = flags.remove?.split(',').filter((key) => key !== '') ?? [];
-  if (paths.length + remove.length === 0) return finishCommit(flags);
+  const confirmations = parseConfirmations(flags.confirm);
+  if (paths.length + remove.length + confirmations.length === 0) return finishCommit(flags);
   const assignment = readAssignment(flags);
   const course = courseToGrade({ ...flags, assignment: assignment?.name });
   const named = flags.parts?.split(',').filter((name) => name !== '') ?? [];
@@ -156,7 +162,7 @@ async function gradeAll(paths: readonly string[], flags: ClassFlags): Promise<Ex
   const earlier = flags.since === undefined ? undefined : readClassResults('--since', flags.since);
   const roster = flags.roster === undefined ? undefined : readRoster(flags.roster);
   roster?.notes.forEach((note) => print(note));
-  const run = { paths, remove, assignment, selection, earlier, roster };
+  const run = { paths, remove, confirmations, assignment, selection, earlier, roster };
   if (flags.dryRun === true) return runSteps(run, flags, undefined);
   const { out } = flags;
   if (out === undefined) throw new UsageError('Name a folder for the results with --out <dir>, or add --dry-run.');
@@ -183,7 +189,7 @@ function finishCommit({ out, dryRun }: ClassFlags): Promise<ExitCode> {
  * @param folder `undefined` in a dry run
  */
 async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | undefined): Promise<ExitCode> {
-  const { paths, remove, assignment, selection, earlier, roster } = run;
+  const { paths, remove, confirmations, assignment, selection, earlier, roster } = run;
   const { course } = selection;
   if (folder !== undefined) {
     folder.check();
@@ -217,6 +223,7 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
     selection,
     assignment,
     roster,
+    confirmations,
     column: flags.column,
     skipsRemote: flags.dryRun,
     regrade,
@@ -235,7 +242,7 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
     dropped: assignment?.dropped.map(({ id }) => id),
   };
   const graded = withScores(await grade(toGrade, grading, flags), toGrade, assignment, course);
-  const results = regrade.merged(graded);
+  const results = withConfirmations(regrade.merged(graded), found.confirmed, regrade.storedRows);
 
   const changes = regrade.changes(results);
   const logLines = changeLines(regrade.history(results), { time: new Date(), user: userName() });
@@ -247,9 +254,11 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
   const stubs = await stubTexts(course);
   writeViews(folder.path, results, { course, stubs, earlier, changed, earlierTerms: terms.code });
   const summary = withRemarks(gradeSummary(results, join(folder.path, 'index.html'), graded.submissions), remarks);
-  const withImport = writeGradebook(summary, found, results, folder.path);
+  const { lines, exitCode } = writeGradebook(summary, found, results, folder.path);
   folder.recordFiles(results);
-  return conclude(withImport);
+  const withheld = results.submissions.filter(({ isWithheld }) => isWithheld);
+  const scores = withheld.map((row) => ({ key: row.key, score: gradeToImport(row, results)! }));
+  return conclude({ lines: [...lines, ...howToConfirm(scores, assignment)], exitCode });
 }
 
 function printChanges(changes: readonly SubmissionChange[]): void {

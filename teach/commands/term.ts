@@ -20,7 +20,7 @@ import { matchPeople } from '#teach/term/match-people';
 import { readFolders } from '#teach/term/read-folders';
 import { TERM_USE, writeTerm } from '#teach/term/term-folder';
 import { chosenColumns, excuseMarks, importRemarks, termGradebooks } from '#teach/term/term-gradebook';
-import { termProblems, termRemarks } from '#teach/term/term-problems';
+import { confirmationLines, gradingRemarks, termProblems, termRemarks } from '#teach/term/term-problems';
 import { termTable } from '#teach/term/term-table';
 import { completeness } from '#teach/term/term-views';
 
@@ -78,12 +78,13 @@ export function term(paths: readonly string[], flags: TermFlags): ExitCode {
     [
       ...(roster?.notes ?? []),
       ...matched.remarks,
+      ...gradingRemarks(table),
       ...termRemarks(table),
       ...importRemarks(imports),
       `${completeness(table)} Open ${join(out, 'index.html')}, or ${join(out, 'term.csv')} in a spreadsheet.`,
     ],
   );
-  print(lines.join('\n'));
+  print([...lines, ...confirmationLines(table)].join('\n'));
   return exitCode;
 }
 

@@ -49,7 +49,7 @@ export function withScores(
     const otherNotes = result.notes.filter((note) => !timing.notes.includes(note));
     const isOpen = days > 0 && score === undefined && needsScore(result);
     return {
-      ...checked(result, { ...work, assignment, repository: result.repository }, score),
+      ...checked(result, { ...work, assignment, repository: result.repository }),
       score: result.personal?.every(({ state }) => state === 'excused') === true ? undefined : score,
       lateness:
         days === 0 || work.score === undefined ? undefined : { days, penalty: rounded(work.before - work.score) },
@@ -67,7 +67,8 @@ export function withScores(
   };
 }
 
-function checked(result: SubmissionResult, work?: ScoredWork, score?: number): SubmissionResult {
-  const toCheck = result.state === 'graded' && needsScore(result) ? reasonsToCheck(result, work, score) : undefined;
+function checked(result: SubmissionResult, work?: ScoredWork): SubmissionResult {
+  const hasScore = result.state === 'graded' && (work === undefined || work.score !== undefined);
+  const toCheck = hasScore && needsScore(result) ? reasonsToCheck(result, work) : undefined;
   return toCheck === undefined ? result : { ...result, toCheck };
 }

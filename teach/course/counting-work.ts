@@ -95,7 +95,7 @@ export function countingWorks(
 }
 
 /** Of an extension on the platform and one in the course file, the later counts. */
-function withPlatformExtension(
+export function withPlatformExtension(
   { zone, deadline, late }: Assignment,
   row: RowSettings,
   { extension }: PlatformDeadline,
@@ -217,6 +217,6 @@ function unknown(reason: string, alternative = ''): Timeliness {
   };
 }
 
-function instantsOfAttempt({ time }: Attempt, zone: string): readonly number[] {
+export function instantsOfAttempt({ time }: Attempt, zone: string): readonly number[] {
   return time === undefined ? [] : (instantsOf(time, zone) ?? []);
 }

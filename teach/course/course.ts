@@ -36,6 +36,7 @@ export interface Assignment {
   /** A revision is a tag or a branch. */
   readonly commit: 'last' | 'last-on-time' | { readonly revision: string };
   readonly students: readonly StudentSettings[];
+  readonly confirmations?: readonly Confirmation[];
   readonly tests: readonly OwnTestFile[];
 }
 
@@ -98,6 +99,11 @@ export interface NamedStudent {
   /** An id, an email address, a login, a name or the key of a row. */
   readonly id: string;
   readonly place: Place;
+}
+
+/** An entry of `confirm`. It has several scores if the late budgets of a group's members differ. */
+export interface Confirmation extends NamedStudent {
+  readonly scores: readonly number[];
 }
 
 export interface StudentSettings extends NamedStudent, Omit<PersonalSettings, 'isWithdrawn'> {

@@ -8,7 +8,15 @@ import { needsScore } from '#teach/class/personal-grades';
 import type { SubmissionOrigin } from '#teach/class/results';
 
 import type { RowSettings } from './counting-work';
-import type { Assignment, CourseProblem, LateBudget, NamedStudent, PersonalSettings, StudentSettings } from './course';
+import type {
+  Assignment,
+  Confirmation,
+  CourseProblem,
+  LateBudget,
+  NamedStudent,
+  PersonalSettings,
+  StudentSettings,
+} from './course';
 import { type KnownGroup, indexOfPerson } from './group-members';
 import { withPlainLayout } from './pasted-text';
 import type { Timeliness } from './score';
@@ -57,6 +65,26 @@ export function matchSettings({ students, withdrawn = [] }: Assignment, rows: re
     .filter((entry) => entry.use !== undefined && found.get(entry)?.isMissing === true)
     .map(({ place, id }) => ({ subject: `${place}: ${id}`, reason: NOTHING_TO_REPLACE }));
   return { settings, problems: [...problems, ...unused] };
+}
+
+/**
+ * The confirmed scores by the key of each row, and the entries that name nobody. The commands print entries with keys,
+ * so a key counts even if it is also another student's name, or their key in another assignment.
+ *
+ * @throws UsageError if an entry that is no key names several rows
+ */
+export function matchConfirmations(
+  entries: readonly Confirmation[],
+  rows: readonly KnownRow[],
+): { scores: ReadonlyMap<string, readonly number[]>; problems: readonly CourseProblem[] } {
+  const scores = new Map<string, readonly number[]>();
+  const problems: CourseProblem[] = [];
+  for (const entry of entries) {
+    const row = rows.find(({ key }) => key === entry.id) ?? rowNamedBy(entry, rows);
+    if (row === undefined) problems.push({ subject: `${entry.place}: ${entry.id}`, reason: NOBODY });
+    else scores.set(row.key, [...(scores.get(row.key) ?? []), ...entry.scores]);
+  }
+  return { scores, problems };
 }
 
 /**

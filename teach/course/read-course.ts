@@ -14,7 +14,7 @@ import { isBelow } from '#server/system/paths';
 
 import type { Assignment, LateBudget, NamedStudent, OwnTestFile, StudentSettings, WeightedParts } from './course';
 import { withPlainLayout, withPlainPunctuation } from './pasted-text';
-import { HAND_KEYS, examOf, handSettingsOf } from './read-hand-points';
+import { HAND_KEYS, examOf, handSettingsOf, scoreIn } from './read-hand-points';
 import { NO_LATE_WORK, budgetOf, lateOf } from './read-late';
 import { partsNamed, readLabList } from './read-lab-list';
 import { Setting, type Warn } from './setting';
@@ -109,6 +109,7 @@ const KEYS = [
   'commit',
   'revision',
   'students',
+  'confirm',
   'tests',
   'drop',
   'out-of',
@@ -143,6 +144,9 @@ function assignmentOf(setting: Setting, course: CourseFile): Assignment {
     attempt,
     commit: fields.revision === undefined ? commit : { revision: fields.revision.freeText() },
     students: students.map((student) => ({ ...student, extension: withGrace(student.extension) })),
+    confirmations: fields.confirm
+      ?.entries()
+      .map((entry) => ({ id: entry.key, place: entry.place, scores: entry.items().map(scoreIn) })),
     tests: fields.tests === undefined ? [] : testsOf(fields.tests, course),
   };
 }

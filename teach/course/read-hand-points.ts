@@ -5,6 +5,8 @@ import type { Setting } from './setting';
 
 export const HAND_KEYS = ['score', 'add', 'excused', 'reason'] as const;
 
+export const SCORE = /^(\d{1,6}(?:\.\d\d?)?)$/;
+
 type HandFields = Partial<Record<(typeof HAND_KEYS)[number], Setting>>;
 
 /** @param commonReason the reason of the assignment, for points without their own */
@@ -46,6 +48,6 @@ export function examOf(setting: Setting): Omit<Assignment, 'name' | 'place' | 'z
   };
 }
 
-function scoreIn(setting: Setting): number {
-  return setting.number(/^(\d{1,6}(?:\.\d\d?)?)$/, 'a score such as 18 or 12.5');
+export function scoreIn(setting: Setting): number {
+  return setting.number(SCORE, 'a score such as 18 or 12.5');
 }

@@ -1,9 +1,11 @@
-/** Scores that follow the rules, but that a fair instructor wants to see before they count. */
-import type { SubmissionResult } from '#teach/class/results';
+/** Why a score is doubtful. What simply follows from the rules of the course file, such as a penalty, is not. */
+import { quantity } from '#kit/quantity';
+import type { SubmissionOrigin, SubmissionResult } from '#teach/class/results';
 import type { RepositoryCommit } from '#teach/hand-in/hand-in';
 
+import { instantsOfAttempt, withPlatformExtension } from './counting-work';
 import type { Assignment } from './course';
-import { timeText } from './times';
+import { daysLate, timeText } from './times';
 import type { WorkScore } from './work-score';
 
 /** The work that counts, as the course file scores it. */
@@ -13,50 +15,49 @@ export interface ScoredWork extends WorkScore {
 }
 
 /**
- * Why the instructor should look at a score, and how to change it; `undefined` if there is no reason. A zero on real
- * work always has a reason. Otherwise, a reason is given only if the student has lost something by it.
+ * Why the instructor must decide on a score, and how to change it; `undefined` if there is no reason.
  *
  * @param work missing without a course file
- * @param score with the points by hand
  */
-export function reasonsToCheck(row: SubmissionResult, work?: ScoredWork, score = work?.score): string | undefined {
-  const isZero = work === undefined ? row.earned === 0 : work.score === 0 || score === 0;
+export function reasonsToCheck(row: SubmissionResult, work?: ScoredWork): string | undefined {
+  const isZero = (work?.before ?? row.earned) === 0;
   const reasons = [
+    isZero && aboutZero(row),
     aboutBrokenPart(row),
-    aboutLeftOut(row, work),
-    work && aboutDeadline(row, work),
-    work && aboutDelay(work),
+    aboutLeftOut(row, work, isZero),
+    work && (aboutDeadline(row, work) ?? aboutPlatform(work)),
+    work && aboutRewrittenCommit(work),
   ];
-  const known = reasons.filter((reason) => reason !== undefined).join(' ');
-  // An attempt that does not count may have work, even if the graded one has only stubs.
-  const hasWork = row.isUntouched !== true || (row.gradedAttempts?.length ?? row.attempt?.count ?? 1) > 1;
-  if (!isZero || !hasWork) return known || undefined;
-  const remedy = known || (work === undefined ? 'Look at its failures.' : CONFIRM_ZERO);
-  const stopsAtStubs = row.tests.length > 0 && row.tests.every(({ failure }) => failure?.rule === 'not implemented');
-  return `${aboutZero(work)} ${stopsAtStubs ? `${AT_STUBS} ` : ''}${remedy}`;
+  return reasons.filter(Boolean).join(' ') || undefined;
+}
+
+/** A hand-in with only the name of a stored row gets a row of its own. Both are doubtful while both exist. */
+export function aboutNamesake(row: SubmissionOrigin, rows: readonly SubmissionOrigin[]): string | undefined {
+  const later = rows.find(({ namesake }) => namesake === row.key) ?? row;
+  const earlier = rows.find(({ key }) => key === later.namesake);
+  if (earlier === undefined || earlier.key === later.key) return undefined;
+  return (
+    `Only the name connects ${later.source} with the earlier ${earlier.source}, so both have a row. ` +
+    `If they are one student, give the later one to class with --remove ${earlier.key}. ` +
+    'If they are two, confirm both scores.'
+  );
+}
+
+function aboutZero({ isUntouched, tests }: SubmissionResult): string {
+  if (isUntouched === true) return 'The graded files are untouched stubs. The work may be in another place.';
+  const stopsAtStubs = tests.length > 0 && tests.every(({ failure }) => failure?.rule === 'not implemented');
+  return `The hand-in has work, but earns no points.${stopsAtStubs ? ` ${AT_STUBS}` : ''}`;
 }
 
 const AT_STUBS = 'Each test stops at a stub. If that is in an earlier part, --assume can replace the part.';
 
-const CONFIRM_ZERO = "To confirm the 0, enter 'score: 0' with a reason in the course file.";
-
-function aboutZero(work: ScoredWork | undefined): string {
-  if (work === undefined || work.before === 0) return 'The hand-in has work, but earns no points.';
-  if (work.score !== 0) return 'The points by hand lower the score to 0.';
-  const isTooLate = work.timing.daysLate! > work.assignment.late.lastDay;
-  const cause = isTooLate ? 'The work came after the last day' : 'The work has the full late penalty';
-  return `${cause}, and scores 0 instead of ${work.before}. 'extension' accepts it.`;
-}
-
-/** Students keep working in their repositories. So a commit after the last day matters only for a part with 0. */
-function aboutLeftOut(row: SubmissionResult, work: ScoredWork | undefined): string | undefined {
+/** Students keep working in their repositories. So a commit after the last day is named only to explain a zero. */
+function aboutLeftOut(row: SubmissionResult, work: ScoredWork | undefined, isZero: boolean): string | undefined {
   // Of several graded commits, only the last one leaves out work that nobody has graded.
   const { leftOut, isLeftOutLate } = (row.gradedAttempts?.at(-1) ?? row).repository ?? {};
   const counting = row.tests.filter(({ id }) => work?.assignment.dropped.some((test) => test.id === id) !== true);
-  const partOf = (id: string): string => id.split('/')[0]!;
-  const earning = new Set(counting.filter(({ earned }) => earned > 0).map(({ id }) => partOf(id)));
-  const failed = counting.filter(({ verdict }) => verdict !== 'pass');
-  return failed.some(({ id }) => isLeftOutLate !== true || !earning.has(partOf(id))) ? leftOut : undefined;
+  const hasFailure = counting.some(({ verdict }) => verdict !== 'pass');
+  return isZero || (hasFailure && isLeftOutLate !== true) ? leftOut : undefined;
 }
 
 /** A last commit with a slip, or one that restores the stubs, can hide a complete solution. */
@@ -82,23 +83,55 @@ function aboutDeadline({ choice, attempt, repository }: SubmissionResult, work: 
   return `Moodle's worksheet shows ${unclear} for this student. If that is an extension, enter it with 'extension'.`;
 }
 
-/** Commits whose two dates differ by more were merged, rebased or amended. */
-const REWRITTEN_MS = 3_600_000;
+const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
 
-function aboutDelay({ assignment, timing, repository, before, score, spent }: ScoredWork): string | undefined {
-  const { zone, attempt, commit } = assignment;
+/** The late days that work of this time would have. All days after the last day have the same effect. */
+function lateDaysAt(time: number, { assignment, timing }: ScoredWork): number {
+  const due = timing.facts.settings.extension ?? assignment.deadline!;
+  return Math.min(daysLate(time, due, assignment.zone), assignment.late.lastDay + 1);
+}
+
+/**
+ * Compares our late days with the platform's own word. We turn its delay into a time, and apply the course file to
+ * that time, so that an extension or a grace period causes no disagreement.
+ */
+function aboutPlatform(work: ScoredWork): string | undefined {
+  const { assignment, timing } = work;
+  const { attempt, settings } = timing.facts;
+  const seconds = attempt.isLate === false ? 0 : attempt.lateSeconds;
+  if (seconds === undefined || assignment.deadline === undefined || settings.submitted !== undefined) return undefined;
+  const withGrace = withPlatformExtension(assignment, {}, attempt).extension ?? assignment.deadline;
+  const due = withGrace - (withGrace % MINUTE) - (assignment.late.graceMinutes ?? 0) * MINUTE;
+
+  // Moodle cuts a delay to its two largest units, and a time to the minute. If the two fit, the time is more exact.
+  const stated = due + seconds * 1_000;
+  const precision = seconds * 1_000 < DAY ? MINUTE : HOUR;
+  const exact = instantsOfAttempt(attempt, assignment.zone).find(
+    (time) => time >= stated - MINUTE && time < stated + precision,
+  );
+  const days = seconds === 0 ? 0 : lateDaysAt(exact ?? stated + precision / 2, work);
+  if (days === Math.min(timing.daysLate!, assignment.late.lastDay + 1)) return undefined;
+
+  const words = (count: number): string => (count === 0 ? 'on time' : `${quantity(count, 'day')} late`);
+  const cause = timing.isLateByCommit
+    ? "A commit is later than the upload. If the student had more time, enter it with 'extension'."
+    : `Check that the platform has the same deadline, and that your account has the time zone ${assignment.zone}.`;
+  return `By the platform, the work is ${words(days)}, but it counts as ${words(timing.daysLate!)}. ${cause}`;
+}
+
+/** A merge, a rebase or an amendment gives a commit a new date, which may have made the work late. */
+function aboutRewrittenCommit(work: ScoredWork): string | undefined {
+  const { assignment, timing, repository, before, score, spent } = work;
   if (score === before && spent === 0) return undefined;
-  const changes = Object.entries(repository?.lastChanges ?? {})
-    .filter(([part]) => timing.byPart.get(part)?.isLateByCommit === true)
-    .map(([, change]) => change);
-  const rewritten = changes.find(({ time, written = time }) => Date.parse(time) - Date.parse(written) > REWRITTEN_MS);
-  if (rewritten !== undefined)
-    return (
-      `The work of the late commit ${rewritten.commit.slice(0, 12)} was first committed at ` +
-      `${timeText(Date.parse(rewritten.written!), zone)}, and then merged, rebased or amended. ` +
+  const rewritten = Object.entries(repository?.lastChanges ?? {}).find(([part, { time, written = time }]) => {
+    const [first, last] = [Date.parse(written), Date.parse(time)];
+    const isLate = timing.byPart.get(part)?.isLateByCommit === true;
+    return isLate && last - first > HOUR && lateDaysAt(first, work) < lateDaysAt(last, work);
+  })?.[1];
+  return (
+    rewritten &&
+    `The work of the late commit ${rewritten.commit.slice(0, 12)} was first committed at ` +
+      `${timeText(Date.parse(rewritten.written!), assignment.zone)}, and then merged, rebased or amended. ` +
       "'submitted' sets the time."
-    );
-  return attempt !== 'best' && commit === 'last' && changes.some(({ hasEarlierWork }) => hasEarlierWork)
-    ? "A late commit changes earlier work, which may have passed. 'attempt: best' grades both."
-    : undefined;
+  );
 }

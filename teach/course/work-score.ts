@@ -2,6 +2,7 @@
 import { applyGates } from '#grader/run/gates';
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
+import type { Attempt } from '#teach/class/downloads/student';
 import type { ClassTest, SubmissionResult } from '#teach/class/results';
 
 import { type DatedWork, type RowSettings, latenessOf } from './counting-work';
@@ -12,6 +13,8 @@ import { suggest } from './setting';
 /** The timeliness of the latest part, with the notes about all parts. */
 export interface WorkTiming extends Timeliness {
   readonly byPart: ReadonlyMap<string, Timeliness>;
+  /** The attempt and the settings from which it is computed. */
+  readonly facts: { readonly attempt: Attempt; readonly settings: RowSettings };
 }
 
 export interface WorkScore {
@@ -37,9 +40,10 @@ export function timingOf(assignment: Assignment, { attempt, repository }: DatedW
   const byPart = new Map(assignment.parts.flatMap(({ parts }) => parts).map((part) => [part, timingOfPart(part)]));
   const all = [...byPart.values()];
   const unknown = all.find(({ daysLate }) => daysLate === null);
-  if (unknown !== undefined) return { ...unknown, byPart };
+  const facts = { attempt, settings: row };
+  if (unknown !== undefined) return { ...unknown, byPart, facts };
   const latest = all.reduce((one, other) => (other.daysLate! > one.daysLate! ? other : one));
-  return { ...latest, notes: notesOn(byPart), byPart };
+  return { ...latest, notes: notesOn(byPart), byPart, facts };
 }
 
 /** Parts with the same note share it. */

@@ -6,6 +6,7 @@ import { gradeOf } from '#teach/class/personal-grades';
 import type { ClassResults } from '#teach/class/results';
 import type { FoundClass, Submission } from '#teach/class/submission';
 import { type Summary, withRemarks } from '#teach/class/summary';
+import { gradeToImport } from '#teach/course/confirmations';
 import type { Assignment } from '#teach/course/course';
 import { rounded, weighted } from '#teach/course/score';
 
@@ -13,7 +14,7 @@ import { writeFeedback } from './feedback';
 import type { Grade } from './gradebook';
 import { type RosterMatch, isReplaced } from './match-roster';
 import type { Person, Roster } from './roster';
-import { WorksheetDeadlines, worksheetTime } from './worksheet-dates';
+import { WorksheetDeadlines, worksheetDelay, worksheetTime } from './worksheet-dates';
 
 /** A student of the download, completed by the roster. */
 export interface KnownStudent extends Student {
@@ -39,12 +40,16 @@ export function withRoster(
     const authors = isReplaced(match?.students[i]) ? [] : [student, ...(student.members ?? [])];
     const identities = [...authors, ...people.flatMap(identitiesOf)];
     const time = roster && worksheetTime(roster, people);
+    const lateSeconds = roster && worksheetDelay(roster, people);
     const last = student.attempts.at(-1)!;
     return {
       ...student,
       ...completed(student, people),
       identities,
-      attempts: [...student.attempts.slice(0, -1), { ...last, time: last.time ?? time, ...deadlines?.find(people) }],
+      attempts: [
+        ...student.attempts.slice(0, -1),
+        { ...last, time: last.time ?? time, lateSeconds, ...deadlines?.find(people) },
+      ],
       notes: [
         ...student.notes,
         ...notes,
@@ -120,8 +125,8 @@ export function withGradebookPlan(
 export function writeGradebook(summary: Summary, found: FoundClass, results: ClassResults, out: string): Summary {
   if (found.gradebook === undefined) return summary;
   const { submissions, possible, possibleScore } = results;
-  const graded = submissions.filter(({ state }) => state === 'graded');
-  const byKey = new Map(graded.map(({ key, earned, score }) => [key, possibleScore === undefined ? earned : score]));
+  const certain = submissions.filter(({ isWithheld }) => isWithheld !== true);
+  const byKey = new Map(certain.map((row) => [row.key, gradeToImport(row, results)]));
   const grades = found.submissions.map((row): Grade => {
     const grade = byKey.get(row.key);
     return grade === undefined ? undefined : (member) => gradeOf(member, row, grade);

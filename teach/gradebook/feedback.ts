@@ -28,7 +28,7 @@ const MODIFIED = new Date(2000, 0, 1);
 
 export interface FeedbackRow {
   readonly student: Student;
-  readonly result: Pick<SubmissionResult, 'key' | 'name' | 'state' | 'folder'>;
+  readonly result: Pick<SubmissionResult, 'key' | 'name' | 'state' | 'folder' | 'isWithheld'>;
 }
 
 /**
@@ -38,7 +38,7 @@ export interface FeedbackRow {
  * @returns what to print
  */
 export function writeFeedback(out: string, rows: readonly FeedbackRow[]): string[] {
-  const settled = rows.filter(({ result }) => result.state === 'graded' || result.state === 'unreadable');
+  const settled = rows.filter(({ result }) => ['graded', 'unreadable'].includes(result.state) && !result.isWithheld);
   return Object.entries(HOW_TO_UPLOAD).flatMap(([platform, howToUpload]) => {
     const file = join(out, `feedback-${platform}.zip`);
     removeIfExists(file);

@@ -65,7 +65,7 @@ export class Gradebook {
     readonly students: readonly Student[],
     { roster, column, title }: GradebookOptions,
   ) {
-    this.match = roster && matchRoster(roster, students);
+    this.match = roster && matchWithNamesakes(roster, students);
     this.exported = roster?.format === 'plain' ? undefined : roster;
     const format = roster === undefined || roster.format === 'plain' ? formatOfDownload(students) : roster.format;
     if (column !== undefined && format === undefined)
@@ -175,6 +175,17 @@ export class Gradebook {
     const handIn = { student, hasPlatformIds, people, authors, partners };
     return this.exported === undefined ? recipientsByDownload(handIn) : recipientsByExport(handIn);
   }
+}
+
+/** A hand-in that has only the name of a stored row must not take that row's person away. */
+function matchWithNamesakes(roster: Roster, students: readonly Student[]): RosterMatch {
+  const all = matchRoster(roster, students);
+  const isOpen = (student: Student, i: number): boolean =>
+    student.namesake !== undefined && all.students[i]!.problem?.state === 'ambiguous';
+  const others = students.filter((student, i) => !isOpen(student, i));
+  if (others.length === students.length) return all;
+  const without = matchRoster(roster, others).students;
+  return { ...all, students: students.map((student, i) => without[others.indexOf(student)] ?? all.students[i]!) };
 }
 
 /** A hand-in with its people on the roster. Without a roster, the lists are empty. */

@@ -20,7 +20,10 @@ async function grade(rows: Row[], { headers = ENGLISH, settings = '' } = {}) {
   const dates = 'deadline: 2027-03-10 23:59, late: { penalty: 10%, last-day: 5 }';
   const lines = rows.map(({ status = 'Submitted for grading', due = march(10) }, i) => {
     sample.write(solution(`a/s${i}_${100 + i}_assignsubmission_file`));
-    return [`Participant ${100 + i}`, `s${i}`, status, due, '', '20.00', march(12), '-'];
+    // Moodle states the delay after the extension, or else after the student's due date.
+    const dueDay = Number(/(\d+) March/.exec(status + due)?.[1] ?? 12);
+    const stated = status.replace(/^Submitted for grading/, dueDay < 12 ? `$& - ${12 - dueDay} days late` : '$&');
+    return [`Participant ${100 + i}`, `s${i}`, stated, due, '', '20.00', march(12), '-'];
   });
   sample.write({
     'course.yml': `timezone: UTC\nassignments:\n  a: { parts: { lab1: 20 }, ${dates}, ${settings} }`,
@@ -34,9 +37,13 @@ test.each<[string, Row[], unknown[]]>([
   ['an extension', [{ status: extended(march(12)) }, {}, {}], [20, 16, 16]],
   ['an extension that is too short', [{ status: extended(march(11)) }, {}, {}], [18, 16, 16]],
   ['a due date of one student', [{ due: march(12) }, {}, {}], [20, 16, 16]],
-  ['an earlier due date', [{ due: march(8) }, {}, {}], [16, 16, 16]],
-  ['a due date after the extension', [{ status: extended(march(11)), due: march(12) }, {}, {}], [20, 16, 16]],
-  ['a later date for the whole class', [{ due: march(15) }, { due: march(15) }, { due: march(16) }], [16, 16, 20]],
+  ['an earlier due date', [{ due: march(8) }, {}, {}], ['listed', 16, 16]],
+  ['a due date after the extension', [{ status: extended(march(11)), due: march(12) }, {}, {}], ['listed', 16, 16]],
+  [
+    'a later date for the whole class',
+    [{ due: march(15) }, { due: march(15) }, { due: march(16) }],
+    ['listed', 'listed', 20],
+  ],
   ['one later date in all rows', [{ due: march(15) }, { due: march(15) }], ['listed', 'listed']],
   ['a later date for most students', [{ due: march(12) }, { due: march(12) }, {}], ['listed', 'listed', 16]],
   ['an empty due date', [{ due: '' }, {}, {}], ['listed', 16, 16]],

@@ -34,6 +34,28 @@ export function worksheetTime({ headers }: Pick<Roster, 'headers'>, people: read
   return latest(people.map((person) => parseTime(cellOf(person, column))));
 }
 
+/** The units of Moodle's `format_time`, in seconds. */
+const UNITS: Readonly<Record<string, number>> = { year: 31_536_000, day: 86_400, hour: 3_600, min: 60, sec: 1 };
+
+/**
+ * The seconds of the remark "1 day 10 hours late" in the column "Status", or 0 without such a remark. Unlike a time,
+ * they do not depend on the time zone of the account that has downloaded the worksheet.
+ *
+ * @returns `undefined` if the worksheet has no such column, or no time for these people
+ */
+export function worksheetDelay(roster: Pick<Roster, 'headers'>, people: readonly Row[]): number | undefined {
+  const [column, time] = [roster.headers.indexOf('Status'), worksheetTime(roster, people)];
+  if (column < 0 || time === undefined) return undefined;
+  const authors = people.filter((person) => worksheetTime(roster, [person]) === time);
+  const delays = authors.map((person) => {
+    const remark = /(?:\d+ \w+ ){1,2}late\b/.exec(cellOf(person, column))?.[0] ?? '';
+    const amounts = [...remark.matchAll(/(\d+) (year|day|hour|min|sec)/g)];
+    return amounts.reduce((sum, [, count, unit]) => sum + Number(count) * UNITS[unit!]!, 0);
+  });
+  // A group has the longest extension of its members, and so their shortest delay.
+  return Math.min(...delays);
+}
+
 /** The deadlines that Moodle has changed for single students. Another roster has none. */
 export class WorksheetDeadlines {
   /** The columns that can have a deadline, each with the texts that most students have in it. */

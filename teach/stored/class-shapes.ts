@@ -118,7 +118,7 @@ const grade = {
   ),
 };
 
-const attemptTime = { time: maybeText, isLate: maybeFlag };
+const attemptTime = { time: maybeText, isLate: maybeFlag, lateSeconds: maybeNumber };
 const platformDeadline = { extension: optional(time), unclearDeadline: maybeText };
 const origin: Record<keyof Results.SubmissionOrigin, Check> = {
   ...identity,
@@ -128,6 +128,7 @@ const origin: Record<keyof Results.SubmissionOrigin, Check> = {
   members,
   isGroup: mark,
   rosterProblem: maybeText,
+  namesake: maybeText,
   isUntouched: mark,
   repository,
   account,
@@ -162,6 +163,8 @@ const row = fields<Results.SubmissionResult>({
   ...grade,
   score: maybeNumber,
   toCheck: maybeText,
+  confirmedScore: maybeNumber,
+  isWithheld: mark,
   leftToTerm: maybeText,
   filesHash: nullable(text),
   folder: text,
@@ -255,6 +258,7 @@ export const STUDENT = fields<Student>({
   attempts: list(attempt, Infinity, 1),
   notes: texts,
   ambiguity: maybeText,
+  namesake: maybeText,
 });
 
 export const CHANGES = list(

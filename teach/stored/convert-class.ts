@@ -51,3 +51,8 @@ const WRITTEN_WITHOUT_LIST = /^(?:results\.json|labs\/.*\.ts|reports\/lab\w+-[\w
 export function unlistedFiles(home: string): readonly string[] {
   return treeFiles(home, '.').filter((name) => WRITTEN_WITHOUT_LIST.test(name));
 }
+
+/** Versions up to 0.10.0 withheld no score, so the instructor may have imported those of their rows long ago. */
+export function predatesConfirmations(version = '0.1.0'): boolean {
+  return /^0\.(?:\d|10)\./.test(version);
+}

@@ -67,13 +67,13 @@ describe('the time at which the work was read', () => {
     expect(sample.term(WITH_ROSTER).output).toMatch(/a: cy .* extension until 2027-03-19 .* Fetch the work again/);
   });
 
-  test('before the last day, it makes a score provisional', async () => {
+  test('before the last day, it makes a score doubtful that could still improve', async () => {
     course();
     todayIs(11);
     await sample.gradeUploads('a', uploads);
     const { exitCode, cells, output } = sample.term();
-    expect([exitCode, ...cells('a')]).toEqual([0, 'ada,10', 'bob,20']);
-    expect(output).toMatch(/Provisional.* \(1\) a: ada \S+ Fetch the work again after 2027-03-12/);
+    expect([exitCode, ...cells('a')]).toEqual([1, 'ada,', 'bob,20']);
+    expect(output).toMatch(/scores \(1\) a: ada \S+ The score is 10\. .* Fetch the work again after 2027-03-12/);
   });
 
   test('if a folder lacks it, the scores stay until a student gets more time', async () => {
@@ -112,7 +112,10 @@ describe('after the last day', () => {
     expect((await sample.grade('a', 'a', 'roster.csv')).submissions[0]!.toCheck).toBeUndefined();
     expect(sample.term().cells('a')).toEqual(['ada,EX', 'bob,EX']);
     roster('ada,,', 'bob,EX,');
-    expect(sample.term(WITH_ROSTER).cells('a')).toEqual(['ada,0', 'bob,EX']);
+    expect(sample.term(WITH_ROSTER).cells('a', 'unsettled')).toEqual([
+      expect.stringMatching(/^ada,,a: The score is 0/),
+      'bob,EX,',
+    ]);
   });
 
   test('a student who has withdrawn or has left the roster is no gap, and is not imported', async () => {
@@ -166,22 +169,22 @@ describe('after the last day', () => {
     expect(sample.term().cells('a')).toEqual(['ada,10', 'bob,12']);
   });
 
-  test("a member is listed if the folder gives them points by hand that are only their partner's", async () => {
+  test("term names a folder that gives a member points by hand that are only their partner's", async () => {
     course('ada: { add: 2, reason: x }, bob: { add: 2, reason: x }');
     const { submissions } = await sample.gradeUploads('a', [{ by: 'ada+bob', at: march(9) }]);
     expect(submissions[0]!.score).toBe(22);
     course('bob: { add: 2, reason: x }');
-    expect(sample.term().output).toMatch(/a: ada \S+ \S+ shows points by hand for the group/);
+    expect(sample.term().output).toContain('Older scores are still in');
   });
 
-  test('class and term list each zero on real work, but neither stubs nor a confirmed zero', async () => {
+  test('class and term list each hand-in without points, but neither a full penalty nor a score by hand', async () => {
     course('cy: { score: 0, reason: x }', { late: 'penalty: 100%' });
     for (const name of ['ada', 'cy']) commit(`a/${name}`, solution(`a/${name}`, 'lab'), 9);
     commit('a/bob', stubs('a/bob'), 9);
     commit('a/dan', solution('a/dan'), 11);
     const { submissions } = await sample.grade('a');
-    expect(submissions.filter(({ toCheck }) => toCheck !== undefined).map(({ key }) => key)).toEqual(['ada', 'dan']);
-    expect(sample.term().output).toMatch(/fair \(2\) a: ada .* earns no points.* a: dan .* full late penalty/);
+    expect(submissions.filter(({ toCheck }) => toCheck !== undefined).map(({ key }) => key)).toEqual(['ada', 'bob']);
+    expect(sample.term().output).toMatch(/scores \(2\) a: ada .* earns no points.* a: bob .* untouched stubs/);
   });
 
   test('a late commit that costs nothing, and work for the next assignment, are not listed', async () => {
@@ -191,7 +194,7 @@ describe('after the last day', () => {
       commit(name, solution(name), day);
     }
     await sample.grade('a');
-    expect(sample.term().output).not.toContain('fair');
+    expect(sample.term().output).not.toContain('confirm');
   });
 
   test('cells of one assignment with other seeds, other tests or another TypeKV are reported', async () => {
@@ -200,11 +203,12 @@ describe('after the last day', () => {
     await sample.grade('a', 'one');
     await sample.grade('a', 'two/cy', undefined, { out: 'two', seedBase: 500 });
     expect(sample.term()).toMatchObject({ exitCode: 1, output: expect.stringMatching(/a: cy .* --seed-base 500/) });
+    expect(sample.term().cells('a')).toEqual(['ada,20', 'bob,20', 'cy,']);
     const results = await sample.grade('a', 'two/cy', undefined, { out: 'two' });
     expect(sample.term().exitCode).toBe(0);
     sample.write({ 'grades/two/class.json': JSON.stringify({ ...results, tests: results.tests.slice(1) }) });
     expect(sample.term().output).toMatch(/a: cy .* Their tests or points differ/);
     sample.write({ 'grades/two/class.json': JSON.stringify({ ...results, version: '0.1.1' }) });
-    expect(sample.term().output).toMatch(/different versions of TypeKV \(1\) a: cy/);
+    expect(sample.term().output).toContain('a was graded with different tests, seeds or versions of TypeKV.');
   });
 });

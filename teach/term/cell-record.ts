@@ -6,7 +6,7 @@ import type { HandPoints } from '#teach/course/course';
 import type { OwnedRow } from './match-people';
 
 /**
- * - `open`: the instructor must act. Either the cell is a gap, or its score is provisional.
+ * - `open`: the instructor must act. The cell is a **gap**: it has no score, and the student has no total.
  * - `excused`: the assignment counts neither for the student's total nor for their late budget.
  * - `withdrawn`: the student has left the course. Their scores stay in the table, and nothing is asked about them.
  * - `final`: the score is certain.
@@ -18,10 +18,10 @@ export interface CellRecord {
   /** The work that the score comes from. */
   readonly reading?: Reading;
   readonly score?: number;
-  /** Why the cell is open, and what to do. */
+  /** Why the cell is open or its settings conflict, and what to do. */
   readonly toDo?: string;
-  /** Why the instructor should look at a score that follows the rules. */
-  readonly toCheck?: string;
+  /** The doubtful score of the hand-in, by the key of its row. The cell is open unless that score is confirmed. */
+  readonly doubt?: { readonly key: string; readonly score: number };
   /** What the late budget pays: at least and at most. The two differ only if something is unsettled. */
   readonly spent: readonly [number, number];
   /** The points by hand for the group, and then those for this member. */
@@ -80,7 +80,10 @@ export function trialFlags({ grading }: Reading): string[] {
   return differentOptions(grading.options, {}).map((name) => GRADE_OPTIONS[name].flag);
 }
 
-/** A gap is an open cell without a score. A student with a gap has no total. */
-export function isGap({ state, score }: CellRecord): boolean {
-  return state === 'open' && score === undefined;
+export function testsAndSeeds({ grading }: Reading): string {
+  return JSON.stringify([gradeOptionWords(grading.options), grading.tests]);
+}
+
+export function isGap({ state }: CellRecord): boolean {
+  return state === 'open';
 }

@@ -104,7 +104,7 @@ export function matchPeople(folders: readonly GradedFolder[], roster: Roster | u
   const isInClass = (person: TermPerson): boolean =>
     roster === undefined || person.listed?.isStudent === true || handedIn.some(({ owners }) => owners.includes(person));
   const names = [...byName].map(({ identities }) => nameWithId(identities[0]!));
-  if (names.length > 0) remarks.push(`Matched by name only: ${names.join('; ')}. Check that they are not namesakes.`);
+  if (names.length > 0) remarks.push(`Matched by name only: ${names.join('; ')}.`);
   return { people: people.filter(isInClass), rows: handedIn, excuses, remarks };
 }
 

@@ -87,10 +87,10 @@ function checkMeanwhile(played: PlayedTerm): void {
 
 function checkAtEnd(played: PlayedTerm): void {
   const { model } = played;
-  const run = played.term(LINE);
   const enrolled = PEOPLE.filter((person) => !model.withdrawn.has(person));
   // Without a folder, it is not known what the first assignment has spent of the budget.
   if (!ASSIGNMENTS.every((each) => PEOPLE.some((person) => model.uploadsOf(each, person).length > 0))) return;
+  const run = confirmAll(played);
   for (const person of enrolled) {
     const cells = model.cells(person);
     const counting = cells.filter((cell) => cell !== 'EX');
@@ -99,47 +99,55 @@ function checkAtEnd(played: PlayedTerm): void {
     const found = [...ASSIGNMENTS, 'total', 'total out of'].map((column) => fieldOf(run, person, column));
     assert.deepEqual(found, [...cells, total, `${counting.length * POSSIBLE || ''}`], person);
   }
-  const isMixed =
-    played.seedBaseOfDan !== 1 &&
-    ASSIGNMENTS.some((each) => {
-      const tested = enrolled.filter((person) => {
-        const { excusedIn, score } = model.decision(each, person);
-        return model.uploadsOf(each, person).length > 0 && (excusedIn ?? score) === undefined;
-      });
-      return tested.includes('dan') && tested.length > 1;
-    });
   const hasGap = enrolled.some((person) => model.cells(person).includes(''));
-  assert.equal(run.output.includes('different tests or seeds'), isMixed);
-  assert.equal(run.exitCode, hasGap || isMixed ? 1 : 0);
-  checkZeros(played, run.output);
+  assert.equal(run.exitCode, hasGap ? 1 : 0);
   checkFiles(played);
 }
 
-/** The scores that the instructor is asked to check are exactly the zeros on real work. */
-function checkZeros({ model }: PlayedTerm, output: string): void {
-  const list = output.split('check that this is fair')[1]?.split(/Wrote|There is no grade/)[0] ?? '';
+/** The doubtful scores are exactly the zeros on work, and those with other seeds. None is in a file to import. */
+function confirmAll(played: PlayedTerm): ReturnType<PlayedTerm['term']> {
+  const { model } = played;
+  const first = played.term(LINE);
   for (const each of ASSIGNMENTS) {
-    const subjects = [...list.matchAll(new RegExp(` ${each}: ([a-z; ]+)`, 'g'))].map(([, names]) => names).join();
-    const isListed = (person: Name): boolean =>
-      subjects.includes('all students') ? !model.withdrawn.has(person) : subjects.includes(person);
-    assert.deepEqual(
-      PEOPLE.filter(isListed),
-      PEOPLE.filter((person) => model.hasZeroOnWork(each, person)),
-      output,
-    );
+    const reasonOf = (person: Name): string =>
+      fieldOf(first, person, 'unsettled')
+        .split(/(?=\b[ab]: )/)
+        .find((text) => text.startsWith(`${each}: `)) ?? '';
+    const tested = PEOPLE.filter((person) => {
+      const { excusedIn, score } = model.decision(each, person);
+      const isDecided = model.withdrawn.has(person) || (excusedIn ?? score) !== undefined;
+      return model.uploadsOf(each, person).length > 0 && !isDecided;
+    });
+    const isMixed = played.seedBaseOfDan !== 1 && tested.includes('dan') && tested.length > 1;
+    const mixed = PEOPLE.filter((person) => reasonOf(person).includes('Grade one of them again'));
+    const listed = PEOPLE.filter((person) => reasonOf(person).includes('The score is'));
+    const expected = PEOPLE.filter((person) => model.hasZeroOnWork(each, person) || mixed.includes(person));
+    const isWaiting = PEOPLE.some((person) => reasonOf(person).includes('Settle the earlier'));
+    if (!isWaiting) assert.deepEqual([listed, mixed.length > 0], [expected, isMixed], first.output);
+    assert.ok(listed.length === 0 || first.exitCode === 1);
+    assert.ok(importedIn(played, each).every(([person]) => !listed.includes(person as Name)));
   }
+  // A score that depends on the late budget is listed only when the earlier assignment is confirmed.
+  played.confirm(first.output);
+  played.confirm(played.term(LINE).output);
+  return played.term(LINE);
+}
+
+/** The name and the grade in each row of an assignment's file to import. */
+function importedIn(played: PlayedTerm, assignment: string): string[][] {
+  const file = `term/import/${assignment}/import-blackboard.csv`;
+  if (!existsSync(join(played.path, file))) return [];
+  return [...played.text(file).matchAll(/"([a-z]+)","([\d.]+)"/g)].map((match) => match.slice(1));
 }
 
 /** The files to import have the scores of the model, and a reason is on no page but that of its student. */
 function checkFiles(played: PlayedTerm): void {
   const { model, path } = played;
   for (const [i, each] of ASSIGNMENTS.entries()) {
-    const file = `term/import/${each}/import-blackboard.csv`;
-    const rows = existsSync(join(path, file)) ? [...played.text(file).matchAll(/"([a-z]+)","([\d.]+)"/g)] : [];
     const graded = PEOPLE.filter((person) => !model.withdrawn.has(person) && /\d/.test(model.cells(person)[i]!));
     const expected = graded.map((person) => `${person} ${model.cells(person)[i]}`);
     assert.deepEqual(
-      rows.map(([, person, grade]) => `${person} ${grade}`),
+      importedIn(played, each).map((row) => row.join(' ')),
       expected,
     );
     assert.ok(!played.text('term/students/ada.html').includes(reasonFor(each, 'bob')));

@@ -18,8 +18,8 @@ export interface GradedFolder {
   readonly path: string;
   readonly assignment: Assignment;
   readonly results: ClassResults;
-  /** By the key of a row: when its hand-in was read, and the hash of the TypeKV that graded it. */
-  readonly history: ReadonlyMap<string, { readonly readAt?: number; readonly typekv?: string }>;
+  /** By the key of a row: when its hand-in was read, and the hash and the version of the TypeKV that graded it. */
+  readonly history: ReadonlyMap<string, { readonly readAt?: number; readonly typekv?: string; version?: string }>;
   /** Why its tests are not those of the assignment as it is now. */
   readonly outdated?: string;
   /** Whether it is unknown if the instructor's own tests have changed since. */
@@ -47,9 +47,9 @@ export function readFolders(paths: readonly string[], course: string, all: reado
 function historyOf(path: string, rows: readonly SavedRow[]): GradedFolder['history'] {
   const times = readTimes(path)?.submissions;
   return new Map(
-    rows.map(({ result: { key }, typekv }) => {
+    rows.map(({ result: { key }, typekv, version }) => {
       const readAt = Date.parse(times?.[key]?.readAt ?? '');
-      return [key, { readAt: Number.isNaN(readAt) ? undefined : readAt, typekv }];
+      return [key, { readAt: Number.isNaN(readAt) ? undefined : readAt, typekv, version }];
     }),
   );
 }

@@ -1,12 +1,15 @@
 /** Makes the record of one student for one assignment. */
+import { quantity } from '#kit/quantity';
 import { nameWithId } from '#teach/class/describe';
+import { whyWithheld } from '#teach/course/confirmations';
 import type { RowSettings } from '#teach/course/counting-work';
 import type { Assignment, PersonalSettings } from '#teach/course/course';
-import { reasonsToCheck } from '#teach/course/reasons-to-check';
+import { aboutNamesake, reasonsToCheck } from '#teach/course/reasons-to-check';
 import { timeText } from '#teach/course/times';
 import { type WorkScore, droppedNotes, excuseNote, handNote, withHandPoints } from '#teach/course/work-score';
+import { predatesConfirmations } from '#teach/stored/convert-class';
 
-import { type CellRecord, type Reading, readingOf } from './cell-record';
+import { type CellRecord, type Reading, describeOptions, readingOf, testsAndSeeds } from './cell-record';
 import { ENTER_WITHDRAWN, type OwnedRow, type TermPerson } from './match-people';
 import { type CountedWork, rowScore } from './row-score';
 
@@ -15,6 +18,10 @@ export interface Sheet {
   readonly assignment: Assignment;
   readonly entries: ReadonlyMap<TermPerson, SheetEntry>;
   readonly isGraded: boolean;
+  /** The scores that the course file confirms, by the key of a row. */
+  readonly confirmed: ReadonlyMap<string, readonly number[]>;
+  /** A hand-in that was graded with the tests and seeds of most of the class. */
+  readonly usual?: Reading;
   /** Whether there is work whose author is not known. A student without a hand-in may be this author. */
   readonly hasStrays: boolean;
 }
@@ -46,12 +53,11 @@ export function recordOf(sheet: Sheet, person: TermPerson, left: Range): CellRec
   const entry = sheet.entries.get(person)!;
   const { excuse, byHand, isWithdrawn } = entry.personal;
   const record = scoredRecord(sheet, entry, left);
-  if (isWithdrawn === true && excuse === undefined)
-    return { ...record, state: 'withdrawn', toDo: undefined, toCheck: undefined };
+  if (isWithdrawn === true && excuse === undefined) return { ...record, state: 'withdrawn', toDo: undefined };
   if (excuse === undefined) return record;
   const own = entry.handIns.every(({ owners }) => owners.length === 1) ? record.byHand[0] : byHand;
-  const toCheck = own !== undefined && isWithdrawn !== true ? EXCUSED_WITH_POINTS : undefined;
-  return { state: 'excused', toCheck, spent: NOTHING, byHand: [], notes: [excuseNote(excuse)] };
+  const toDo = own !== undefined && isWithdrawn !== true ? EXCUSED_WITH_POINTS : undefined;
+  return { state: 'excused', toDo, spent: NOTHING, byHand: [], notes: [excuseNote(excuse)] };
 }
 
 function scoredRecord(sheet: Sheet, entry: SheetEntry, left: Range): CellRecord {
@@ -64,9 +70,33 @@ function scoredRecord(sheet: Sheet, entry: SheetEntry, left: Range): CellRecord 
   const record = { reading, score, spent, byHand, notes };
   if (given !== undefined) return { ...record, state: 'final', spent: given === 0 ? NOTHING : spent };
   if (work === undefined) return { ...record, state: 'open', toDo: gap };
-  const toCheck = reasonsToCheck(reading!.row, { ...work, assignment }, score);
-  if (work.provisional === undefined) return { ...record, state: 'final', toCheck };
-  return { ...record, state: 'open', toDo: work.provisional, toCheck, notes: [...notes, 'The score is provisional.'] };
+
+  const { folder, row } = reading!;
+  const reasons = [
+    reasonsToCheck(row, { ...work, assignment }),
+    aboutNamesake(row, folder.results.submissions),
+    aboutGrading(reading!, sheet.usual),
+    work.provisional,
+  ];
+  const isExempt = entry.personal.isWithdrawn === true || predatesConfirmations(folder.history.get(row.key)?.version);
+  if (isExempt || reasons.every((reason) => reason === undefined)) return { ...record, state: 'final' };
+
+  // As in `class`, a confirmation names the score of the row, without the points by hand for one member.
+  const doubt = { key: row.key, score: withHandPoints(work.score, entry.settings.byHand)! };
+  const byOption = folder.results.possibleScore === undefined ? (row.confirmedScore ?? []) : [];
+  const confirmed = [byOption, sheet.confirmed.get(row.key) ?? []].flat();
+  if (confirmed.includes(doubt.score)) return { ...record, state: 'final', doubt };
+  const toDo = whyWithheld(reasons, doubt.score, confirmed.at(-1));
+  return { state: 'open', reading, doubt, toDo, byHand, spent: [0, spent[1]], notes: ['The score is not confirmed.'] };
+}
+
+function aboutGrading(own: Reading, usual = own): string | undefined {
+  if (testsAndSeeds(own) === testsAndSeeds(usual)) return undefined;
+  const wordsOn = ({ folder, grading }: Reading): string =>
+    `${folder.path} was graded with ${quantity(folder.results.tests.length, 'test')} and ` +
+    `${describeOptions(grading)}.`;
+  const tests = own.grading.tests === usual.grading.tests ? '' : ' Their tests or points differ.';
+  return `${wordsOn(own)} ${wordsOn(usual)}${tests} Grade one of them again, in the same way as the other.`;
 }
 
 const EARLIER_GAP = 'The score depends on the late budget. Settle the earlier assignments of this student first.';

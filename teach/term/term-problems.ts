@@ -1,25 +1,13 @@
 /** What the instructor must look at. The terminal, the page and the exit code all follow this one list. */
 import { EXIT } from '#cli/exit-codes';
-import { gradeOptionWords } from '#grader/run/plan/grade-options';
-import { quantity } from '#kit/quantity';
 import { nameWithId } from '#teach/class/describe';
-import { groupsOf } from '#teach/class/downloads/findings';
 import { gradeOf } from '#teach/class/personal-grades';
 import { type Problem, type ProblemGroup, TO_CHECK } from '#teach/class/problems';
+import { howToConfirm } from '#teach/course/confirmations';
 
-import {
-  type CellRecord,
-  type Reading,
-  describeOptions,
-  isGap,
-  testedWork,
-  trialFlags,
-  trialWarning,
-} from './cell-record';
+import { type CellRecord, isGap, testedWork, testsAndSeeds, trialFlags, trialWarning } from './cell-record';
 import type { GradedFolder } from './read-folders';
 import type { TermRow, TermTable } from './term-table';
-
-const OTHER_VERSION = 'Their tests may differ from those of the others. Grade the whole assignment with one version.';
 
 export function termProblems(table: TermTable, folders: readonly GradedFolder[]): ProblemGroup[] {
   const { rows, columns, courseProblems } = table;
@@ -35,27 +23,27 @@ export function termProblems(table: TermTable, folders: readonly GradedFolder[])
         .filter(({ use }) => use === 'ambiguous')
         .map((file) => ({ subject: `${path}: ${file.path}`, reason: file.reason })),
     );
-  const unsettled = [
+  const conflicts = reasonsIn(table, ({ state, toDo }) => (state === 'excused' ? toDo : undefined));
+  const gaps = reasonsIn(table, (cell) => (isGap(cell) && cell.doubt === undefined ? cell.toDo : undefined));
+  return [
     { title: 'Not matched: give a --roster that says who they are', problems: unmatched },
     { title: 'Files without a student: find out whose they are', problems: unclaimed },
-    { title: 'The course file: correct or complete it', problems: courseProblems },
-    { title: 'No score: settle these', problems: reasonsIn(table, (cell) => (isGap(cell) ? cell.toDo : undefined)) },
-    { title: 'Graded with different tests or seeds', problems: mixedGrades(table, testsAndSeeds, difference) },
-  ].map((group) => ({ ...group, exitCode: EXIT.failed }));
-  const early = reasonsIn(table, (cell) => (isGap(cell) ? undefined : cell.toDo));
-  const mixed = mixedGrades(
-    table,
-    ({ grading }) => grading.typekv,
-    () => OTHER_VERSION,
-  );
-  const doubtful = [
-    { title: 'Provisional: the work was read before its last day', problems: early },
-    { title: 'Graded with other options than the students have', problems: reasonsIn(table, otherOptions) },
-    { title: 'Graded by different versions of TypeKV', problems: mixed },
-    { title: 'Graded with own tests that may have changed', problems: reasonsIn(table, unknownTests) },
-    { title: TO_CHECK, problems: [...reasonsIn(table, ({ toCheck }) => toCheck), ...sharedPoints(table)] },
-  ].map((group) => ({ ...group, exitCode: EXIT.pass }));
-  return [...unsettled, ...doubtful].filter(({ problems }) => problems.length > 0);
+    { title: 'The course file: correct or complete it', problems: [...courseProblems, ...conflicts] },
+    { title: 'No score: settle these', problems: gaps },
+    { title: TO_CHECK, problems: reasonsIn(table, ({ doubt, toDo }) => doubt && toDo) },
+  ]
+    .filter(({ problems }) => problems.length > 0)
+    .map((group) => ({ ...group, exitCode: EXIT.failed }));
+}
+
+/** The setting that confirms the listed scores, for each assignment that has some. */
+export function confirmationLines({ rows, columns }: TermTable): string[] {
+  return columns.flatMap(({ assignment }, i) => {
+    const cells = rows.map((row) => row.cells[i]!);
+    const listed = new Set(cells.filter(isGap).map(({ doubt }) => doubt?.key));
+    const scores = cells.flatMap(({ doubt }) => (doubt !== undefined && listed.has(doubt.key) ? doubt : []));
+    return howToConfirm(scores, assignment);
+  });
 }
 
 /** The students with the same reason in one assignment share an entry. */
@@ -85,51 +73,18 @@ function otherOptions(cell: CellRecord): string | undefined {
 function unknownTests(cell: CellRecord): string | undefined {
   const folder = testedWork(cell)?.folder;
   if (folder?.hasUnknownTests !== true) return undefined;
-  return `${folder.path} does not show whether your own tests or labs have changed. If they have, grade it again.`;
+  return `Graded with own tests that may have changed: ${folder.path}. If they have, grade it again.`;
 }
 
-function testsAndSeeds({ grading }: Reading): string {
-  return JSON.stringify([gradeOptionWords(grading.options), grading.tests]);
-}
-
-/** Lists the students of each assignment who were graded in another way than most of the class. */
-function mixedGrades(
-  { rows, columns }: TermTable,
-  wayOf: (reading: Reading) => string,
-  describe: (own: Reading, other: Reading) => string,
-): Problem[] {
+/** How the folders were graded. This concerns no single row, and the instructor may have chosen it on purpose. */
+export function gradingRemarks({ rows, columns }: TermTable): string[] {
   return columns.flatMap(({ assignment }, i) => {
-    const graded = rows.flatMap((row) => {
-      const reading = testedWork(row.cells[i]!);
-      return reading === undefined ? [] : [{ row, reading }];
-    });
-    const [most, ...others] = groupsOf(graded, ({ reading }) => wayOf(reading)).toSorted(
-      (one, other) => other.length - one.length,
-    );
-    return others.map((some) => ({
-      subject: `${assignment.name}: ${namesOf(some.map(({ row }) => row))}`,
-      reason: describe(some[0].reading, most![0].reading),
-    }));
-  });
-}
-
-function difference(own: Reading, other: Reading): string {
-  const wordsOn = ({ folder, grading }: Reading): string =>
-    `${folder.path} was graded with ${quantity(folder.results.tests.length, 'test')} and ` +
-    `${describeOptions(grading)}.`;
-  const tests = own.grading.tests === other.grading.tests ? '' : ' Their tests or points differ.';
-  return `${wordsOn(own)} ${wordsOn(other)}${tests} Grade one of them again, in the same way as the other.`;
-}
-
-/** Version 0.3.0 gave the points by hand for one member to the whole group. Its folders still show these scores. */
-function sharedPoints(table: TermTable): Problem[] {
-  return reasonsIn(table, ({ state, reading, byHand }) => {
-    if (reading?.row.byHand === undefined || reading.owners.length === 1 || state === 'withdrawn') return undefined;
-    if (byHand.length > 0) return undefined;
-    return (
-      `${reading.folder.path} shows points by hand for the group, but the course file gives none to this member. ` +
-      'If they are meant for all members, add the same entry for each. Then run class again.'
-    );
+    const cells = rows.map((row) => row.cells[i]!);
+    const readings = cells.flatMap((cell) => testedWork(cell) ?? []);
+    const isMixed = new Set(readings.map((each) => testsAndSeeds(each) + each.grading.typekv)).size > 1;
+    const mixed = `${assignment.name} was graded with different tests, seeds or versions of TypeKV.`;
+    const remarks = [...cells.map(otherOptions), ...cells.map(unknownTests), isMixed ? mixed : undefined];
+    return [...new Set(remarks)].filter((remark) => remark !== undefined);
   });
 }
 
@@ -148,9 +103,9 @@ export function termRemarks({ rows }: TermTable): string[] {
   ];
 }
 
-function isOutdated({ reading, score, byHand }: CellRecord, person: TermRow): boolean {
+function isOutdated({ state, reading, score, byHand }: CellRecord, person: TermRow): boolean {
   const row = reading?.row;
-  if (row?.score === undefined || person.isWithdrawn) return false;
+  if (row?.score === undefined || person.isWithdrawn || state === 'open') return false;
   const hasOtherReason = row.byHand !== undefined && row.byHand.reason !== byHand[0]?.reason;
   return hasOtherReason || gradeOf(person, row, row.score) !== score;
 }

@@ -1,10 +1,12 @@
 /** Collects the hand-ins and the settings of one assignment for each person of the term. */
+import { groupsOf } from '#teach/class/downloads/findings';
 import type { Identity } from '#teach/class/downloads/student';
 import type { Assignment, CourseProblem } from '#teach/course/course';
 import { knownGroup } from '#teach/course/group-members';
-import { type KnownRow, matchSettings } from '#teach/course/match-settings';
+import { type KnownRow, matchConfirmations, matchSettings } from '#teach/course/match-settings';
 import { checkedMaximum } from '#teach/course/work-score';
 
+import { type Reading, readingOf, testsAndSeeds } from './cell-record';
 import type { MatchedPeople, OwnedRow, TermPerson } from './match-people';
 import type { GradedFolder } from './read-folders';
 import { namesInCourse } from './roster-entry';
@@ -43,6 +45,7 @@ export function sheetOf(assignment: Assignment, facts: TermFacts): MatchedSheet 
   ];
   const rows = subjects.map(({ row }) => row);
   const { settings, problems } = matchSettings(assignment, rows);
+  const confirmed = matchConfirmations(assignment.confirmations ?? [], rows);
   const entries = new Map<TermPerson, SheetEntry>();
   for (const [i, { people }] of subjects.entries())
     for (const [member, person] of people.entries()) {
@@ -55,13 +58,26 @@ export function sheetOf(assignment: Assignment, facts: TermFacts): MatchedSheet 
   return {
     assignment,
     entries,
-    problems,
+    problems: [...problems, ...confirmed.problems],
+    confirmed: confirmed.scores,
+    usual: usualReading([...entries.values()]),
     isGraded: isExam || own.length > 0,
     possible: tests && checkedMaximum(assignment, tests),
     hasStrays:
       owned.some(({ row, owners }) => row.state === 'ambiguous' || owners.some(({ problem }) => problem)) ||
       own.some(({ results }) => results.account.some(({ use }) => use === 'ambiguous')),
   };
+}
+
+/** Only the hand-ins whose tests decide a score count. */
+function usualReading(entries: readonly SheetEntry[]): Reading | undefined {
+  const tested = entries.filter(
+    ({ settings, personal }) =>
+      !personal.isWithdrawn && (personal.excuse ?? personal.byHand?.score ?? settings.byHand?.score) === undefined,
+  );
+  const graded = tested.flatMap(({ handIns }) => handIns.filter(({ row }) => row.state === 'graded').map(readingOf));
+  const current = graded.filter(({ folder }) => folder.outdated === undefined);
+  return groupsOf(current, testsAndSeeds).toSorted((one, other) => other.length - one.length)[0]?.[0];
 }
 
 /**

@@ -164,9 +164,10 @@ function outOf(possible: number | undefined): string {
   return possible === undefined ? '' : ` of ${possible}`;
 }
 
-function scoreMarkup({ state, score, spent, notes, toDo, reading }: CellRecord, unit: TermTable['unit']): string {
+function scoreMarkup(cell: CellRecord, unit: TermTable['unit']): string {
+  const { state, score, spent, notes, toDo, doubt, reading } = cell;
   const paid = spent[1] > 0 && score !== undefined ? `<small>(${quantity(spent[1], `late ${unit}`)})</small> ` : '';
-  const mark = state === 'open' && score !== undefined ? '<small>(provisional)</small> ' : '';
+  const mark = state === 'open' && doubt !== undefined ? `<small>(${doubt.score}, not confirmed)</small>` : '';
   const title = [toDo ?? [], notes, reading === undefined ? [] : readingWords(reading)].flat().join(' ');
   return `<span title="${text(title)}">${mark}${paid}${state === 'excused' ? 'excused' : (score ?? '')}</span>`;
 }

@@ -53,7 +53,7 @@ test('the example of docs/course-file.md gives the scores of the page, also in t
 });
 
 test('the budget is spent by deadline and per member, and work without a score spends none', async () => {
-  course();
+  course({ a: `${LATE}, confirm: { eve: 0 }` });
   await sample.gradeUploads('a', [
     { by: 'ada', at: march(12) },
     { by: 'bob', at: march(16) },
@@ -229,15 +229,6 @@ describe('class and term ask for a second look', () => {
       16,
       'rebased or amended',
     ],
-    [
-      'a late change of timely work',
-      [
-        ['nothing', 9],
-        ['none', 12],
-      ],
-      16,
-      'attempt: best',
-    ],
     ['a late squash of a timely branch', [...BRANCH.slice(0, 3), ['checkout main', 9], ['nothing', 12]], 16, 'merged'],
     [
       'partial work before a commit after the last day',
@@ -261,10 +252,20 @@ describe('class and term ask for a second look', () => {
     expect(await looks(steps)).toEqual([score, expect.stringContaining(words)]);
   });
 
-  test('at an upload after the last day', async () => {
+  test('but not at a late change of timely work, or an amendment on the same late day', async () => {
+    const steps: [string, number][] = [
+      ['nothing', 9],
+      ['none', 12],
+    ];
+    expect(await looks(steps)).toEqual([16, '']);
+    sample.git('a/ada', 'commit --amend -m x', '2027-03-12T20:00:00Z');
+    expect(await looks([])).toEqual([16, '']);
+  });
+
+  test('but not at an upload after the last day', async () => {
     course({ top: '' });
     const { submissions } = await sample.gradeUploads('a', [{ by: 'ada', at: march(30) }]);
-    expect(submissions[0]).toMatchObject({ score: 0, toCheck: expect.stringContaining('after the last day') });
+    expect([submissions[0]!.score, submissions[0]!.toCheck]).toEqual([0, undefined]);
   });
 
   test('but not once the branch is named, of which the last timely commit counts', async () => {
@@ -273,7 +274,7 @@ describe('class and term ask for a second look', () => {
 });
 
 test('teams are those of each roster, and a student who is on none is reported and not imported', async () => {
-  course({ top: '', a: 'undated: on-time', b: 'undated: on-time' });
+  course({ top: '', a: 'undated: on-time', b: 'undated: on-time, confirm: { blue: 0 }' });
   const teams = (...groups: string[]): string =>
     ['name,email,group', ...['ada', 'bob'].map((name, i) => `${name},${name}@example.edu,${groups[i]}`)].join('\n');
   sample.write({ 'a.csv': teams('red', 'red'), 'b.csv': teams('red', 'blue'), 'roster.csv': ROSTER });
@@ -328,7 +329,7 @@ test.each([
   const results = await sample.gradeUploads('a', [{ by: 'ada' }, { by: 'bob' }]);
   sample.write({ 'grades/a/class.json': JSON.stringify({ ...results, options: { ...results.options, ...options } }) });
   const { exitCode, cells, output } = sample.term();
-  const said = /other options than.* was graded with (.*?)\. /.exec(output.replace(/\s+/g, ' '))?.[1];
+  const said = / was graded with (.*?)\. Students/.exec(output.replace(/\s+/g, ' '))?.[1];
   const noted = cells('notes').map((notes) => / was graded with (.*?)\. /.exec(notes)?.[1]);
   expect([exitCode, cells('a'), said, noted]).toEqual([0, ['ada,20', 'bob,20'], words, [words, words]]);
 });

@@ -166,6 +166,7 @@ test.each(['grade', 'next'])('%s --watch shows the plain failure', async (comman
 test('a class gets its points, and the instructor reads what is missing', async () => {
   cpSync(join(solution.folder, 'lab1'), join(home, 'class', 'ada', 'lab1'), { recursive: true });
   const words = ['class', join(home, 'class'), '--out', 'out', '--parts', 'lab1', '--test', 'delete', '--seeds', '1'];
+  words.push('--confirm', 'ada=0');
   const failing: FunctionOfFile[] = [SHRINKING, STORY, ['harness/report/html/page.ts', 'renderReport']];
   // Without programs on the path there is no sandbox, in which the injector would be missing.
   const { child, cwd } = start(failing, [...words, '--allow-no-sandbox'], { env: { PATH: home } });

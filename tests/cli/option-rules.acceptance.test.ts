@@ -105,6 +105,7 @@ test.each([
   'exam a --require-sandbox --allow-no-sandbox',
   'exam --practice --allow-no-sandbox',
   'worker --queue redis://127.0.0.1 --require-sandbox --allow-no-sandbox',
+  'class a --course course.yml --confirm ada=0',
   'gradescope --out a.zip --assignment a',
   'docs --with-solutions --without-solutions',
   'pack --out a.tgz --with-solutions --reveal lab1',

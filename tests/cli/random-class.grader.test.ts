@@ -2,12 +2,13 @@
  * Goal: `class` is never silently wrong. Method: draw classes with typical mistakes, in the layouts of all platforms.
  * For many classes, compare the files of each row with those of the student's project. For one class, compare the
  * grades with those of `grade` in the projects. For terms with repositories, teams, a roster and two assignments,
- * compare each person's files and lateness with the draw.
+ * compare each person's files and lateness with the draw. No listed score may be in a file to import.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { parse } from 'csv-parse/sync';
 import fc from 'fast-check';
 
 import { EDITION } from '#grader/catalogue/course';
@@ -97,4 +98,26 @@ test('the points of a row are those of `grade` in the project of the student', a
     expect(earned > 0).toBe(student.handIn.isCorrect);
     expect(onlyRowOf(student, submissions)).toMatchObject({ state: 'graded', earned });
   }
+});
+
+test.each(['canvas', 'moodle', 'blackboard'] as const)('no listed score is in the file for %s', async (layout) => {
+  const isMixed = ({ students }: ClassPlan): boolean =>
+    new Set(students.map(({ handIn }) => handIn.fatal ?? handIn.isCorrect)).size === 2 &&
+    students.every(({ handIn }) => handIn.fatal === undefined);
+  const plan = { ...fc.sample(classPlans.filter(isMixed), { seed: layout.length, numRuns: 1 })[0]!, layout };
+  const out = join(folder, `grades-${layout}`);
+  const options = ['--parts', 'lab1', '--test', 'put-then-get', '--seeds', '1', '--workers', '1', '--allow-no-sandbox'];
+  const words = ['class', writeDownload(plan), '--out', out, ...options];
+  const file = join(out, `import-${layout}.csv`);
+  const idsIn = (text: string): string[] => plan.students.flatMap(({ id }) => (text.includes(id) ? id : []));
+  const imported = (): string[] => idsIn(existsSync(file) ? parse(readFileSync(file), { bom: true }).join() : '');
+  const idsOf = (isCorrect: boolean): string[] =>
+    plan.students.filter(({ handIn }) => handIn.isCorrect === isCorrect).map(({ id }) => id);
+
+  const { status, stdout } = await runTypekv(...words);
+  const listed = idsIn(/^Not imported.*\n(?: .*\n)+/m.exec(stdout)?.[0] ?? '');
+  expect([status, listed, imported()]).toEqual([1, idsOf(false), idsOf(true)]);
+
+  const confirmed = await runTypekv(...words, ...stdout.trimEnd().split(' ').slice(-2));
+  expect([confirmed.status, imported()]).toEqual([0, plan.students.map(({ id }) => id)]);
 });

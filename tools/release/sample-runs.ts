@@ -35,7 +35,7 @@ export async function sampleGrades(typekv: CheckoutProgram, folder: string): Pro
   const test = ['--test', FAILING_TEST];
   await typekv.run(['grade', 'lab1', ...test, ...solution, ...formats, '--report', at('reports')], EXIT.failed);
   await typekv.run(['soak', '--part', 'lab1', ...solution, '--json', at('soak')], EXIT.failed);
-  const options = [...test, '--workers', '1', '--allow-no-sandbox'];
+  const options = [...test, '--workers', '1', '--allow-no-sandbox', '--confirm', 'ada=0'];
   await typekv.run(['class', at('ada'), '--parts', 'lab1', ...options, '--out', at('class')]);
   return {
     'grade --json': jsonFields(readJson(at('json'))),

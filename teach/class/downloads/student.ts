@@ -31,6 +31,8 @@ export interface Attempt extends PlatformDeadline {
   readonly time?: string;
   /** Whether the platform says that it is late. */
   readonly isLate?: boolean;
+  /** The delay that Moodle's worksheet states; 0 if it does not call the hand-in late. */
+  readonly lateSeconds?: number;
   /** Remarks for the instructor, if this attempt counts. */
   readonly notes?: readonly string[];
   /** Why the download does not have the whole attempt, and what to do. It must then get no grade. */
@@ -51,6 +53,8 @@ export interface Student extends Identity {
   readonly notes: readonly string[];
   /** Why it is not certain whose files these are. */
   readonly ambiguity?: string;
+  /** See `SubmissionOrigin.namesake`. */
+  readonly namesake?: string;
 }
 
 /** Versions up to 0.9.0 did not record `isGroup`, so the names must differ, too. */

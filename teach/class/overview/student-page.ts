@@ -43,10 +43,15 @@ ${filesSection(submission)}
 }
 
 function gradeWords(submission: SubmissionResult, { possible, possibleScore }: ClassResults): string {
-  const { state, earned, score } = submission;
+  const { state, earned, score, isWithheld } = submission;
   if (state !== 'graded') return 'No grade';
   const scoreWords = score === undefined ? undefined : `score ${score} of ${possibleScore}`;
-  const words = [`${earned} of ${possible} points`, scoreWords, latenessWords(submission)];
+  const words = [
+    `${earned} of ${possible} points`,
+    scoreWords,
+    latenessWords(submission),
+    isWithheld && 'not confirmed',
+  ];
   return words.filter((each) => each !== undefined).join('; ');
 }
 

@@ -1,28 +1,22 @@
 /** What `class` says about the rows that its folder already had. */
 import { quantity } from '#kit/quantity';
 import { visibleText } from '#kit/visible-text';
-import type { SubmissionResult } from '#teach/class/results';
-import type { Submission } from '#teach/class/submission';
 
 import { listed } from './check-kept';
 import type { SavedRow } from './saved-class';
 
 interface RegradeFacts {
-  /** The hand-ins of the run, with the rows that they replace. A doubtful row may be a namesake's. */
-  readonly rows: readonly { submission: Submission; before?: SubmissionResult; isDoubtful: boolean }[];
+  /** The keys of the hand-ins that replace no row. */
+  readonly added: readonly string[];
   readonly kept: readonly SavedRow[];
   readonly removed: readonly SavedRow[];
   /** The hash of this TypeKV. */
   readonly typekv: string | undefined;
 }
 
-export function describeRegrade({ rows, kept, removed, typekv }: RegradeFacts): readonly string[] {
+export function describeRegrade({ added, kept, removed, typekv }: RegradeFacts): readonly string[] {
   const keysOf = (some: readonly SavedRow[]): string[] => some.map(({ result }) => result.key);
   const older = kept.filter((row) => row.typekv !== typekv);
-  const added = rows.flatMap(({ submission, before }) => (before === undefined ? submission.key : []));
-  const byName = rows.flatMap(({ submission, before, isDoubtful }) =>
-    isDoubtful ? `${submission.source} replaces ${before!.source}` : [],
-  );
   const keeps = `The folder keeps ${quantity(kept.length, 'submission')} from earlier runs`;
   return [
     ...remark(keeps, keysOf(kept), 'To remove one, use --remove KEY.'),
@@ -32,7 +26,6 @@ export function describeRegrade({ rows, kept, removed, typekv }: RegradeFacts): 
       'To grade them with this version, name their hand-ins. Their points can then change.',
     ),
     ...remark('New in the folder', kept.length === 0 ? [] : added),
-    ...remark('Matched by name only', byName, 'If they are namesakes, give both to the command.'),
     ...remark('No longer in the folder', keysOf(removed)),
   ];
 }

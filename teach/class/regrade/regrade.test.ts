@@ -109,13 +109,11 @@ describe('a class of two', () => {
     expect(results.account).toMatchObject([{ path: 'class/whose.pdf' }]);
   });
 
-  test('a hand-in at another path replaces the row with its name, with a note', async () => {
+  test('a hand-in at another path replaces the row with its name only if --remove names that row', async () => {
     await run(['class']);
     handIn('mail/Ada', 5);
-    const { rows, remarks, results } = await run(['mail/Ada']);
-    expect(rows).toEqual(['ada 5', 'ben 2']);
-    expect(remarks).toContain('Matched by name only: Ada replaces class/ada.');
-    expect(results.submissions[0]!.notes.join()).toContain('replaces class/ada');
+    expect((await run(['mail/Ada'])).rows).toEqual(['ada 1', expect.stringMatching(/^ada-\w+ 5$/), 'ben 2']);
+    expect((await run(['mail/Ada'], { remove: ['ada'] })).rows).toEqual(['ada 5', 'ben 2']);
   });
 
   test('only a hand-in that changes its points is listed, with its files as the cause', async () => {
@@ -265,9 +263,10 @@ describe('a download from Canvas with a roster', () => {
     expect(imported()).toEqual(['101 1', '102 3', '103 2']);
   });
 
-  test("a folder with a student's name replaces their row, and keeps their id", async () => {
+  test("a folder with a student's name replaces the row that --remove names, and keeps their id", async () => {
     handIn('Ben Bitdiddle', 7);
-    expect((await run(['Ben Bitdiddle'], rosterOf(people))).rows).toContain('bitdiddleben-103 7');
+    const options = { ...rosterOf(people), remove: ['bitdiddleben-103'] };
+    expect((await run(['Ben Bitdiddle'], options)).rows).toContain('bitdiddleben-103 7');
     expect(imported()).toEqual(['101 1', '103 7']);
   });
 

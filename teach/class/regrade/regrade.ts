@@ -8,6 +8,7 @@ import { createHash } from 'node:crypto';
 import { differentOptions } from '#grader/run/plan/grade-options';
 import { UsageError } from '#grader/usage-error';
 import { VERSION } from '#grader/version';
+import { visibleText } from '#kit/visible-text';
 import { type ChangeCauses, type SubmissionChange, describeCauses } from '#teach/class/changes';
 import { withDistinctNames } from '#teach/class/describe';
 import { fromStored } from '#teach/class/jobs/class-options';
@@ -20,6 +21,7 @@ import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 import { hashOfFiles } from '#teach/hand-in/part-files';
 import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
 import { hasSameOwnTests, ownSourcesHash } from '#teach/own-tests/same-tests';
+import { predatesConfirmations } from '#teach/stored/convert-class';
 import { readSavedClass } from '#teach/stored/read-saved-class';
 
 import { type RowHistory, historyWithoutHandIn } from './change-log';
@@ -38,7 +40,11 @@ const GRADED_AGAIN = 'The same files were graded again.';
 
 export class Regrade {
   private readonly saved: SavedClass | undefined;
-  private readonly removed: Set<SavedRow>;
+  /** The rows that `--remove` names. */
+  private readonly named: readonly SavedRow[];
+  private removed = new Set<SavedRow>();
+  /** By the position of a student in the download: the key of a row with which they share only the name. */
+  private readonly namesakes = new Map<number, string>();
   private readonly records = new Map<string, RowRecord>();
   private readonly current = new Map<string, CurrentRow>();
   /** The students of the run, and then those of the kept rows. */
@@ -51,32 +57,74 @@ export class Regrade {
   /** @throws UsageError */
   constructor(private readonly run: RunSettings) {
     this.saved = run.out !== undefined && hasClassResults(run.out) ? readSavedClass(run.out) : undefined;
-    this.removed = new Set(
-      run.remove.flatMap((key) => {
-        const row = this.saved?.rows.find(({ result }) => result.key === key);
-        if (row !== undefined) return [row];
-        if (this.saved?.removed.includes(key) === true) return [];
-        throw new UsageError(`--remove ${key}: ${run.out} has no hand-in with this key. The keys are in class.csv.`);
-      }),
-    );
+    this.named = run.remove.flatMap((key) => {
+      const row = this.saved?.rows.find(({ result }) => result.key === key);
+      if (row !== undefined) return [row];
+      if (this.saved?.removed.includes(key) === true) return [];
+      throw new UsageError(`--remove ${key}: ${run.out} has no hand-in with this key. The keys are in class.csv.`);
+    });
+  }
+
+  get storedRows(): readonly SubmissionResult[] {
+    return this.saved?.results.submissions ?? [];
   }
 
   /** The students of a download, followed by those whose rows are kept. */
   withKept({ students, account }: Download): readonly Student[] {
     const rows = this.saved?.rows ?? [];
-    this.matches = findRows(students.map(forRecord), rows, this.removed);
+    this.removed = new Set(this.named);
+    this.matches = findRows(students.map(forRecord), rows, this.removed).map((match, i) =>
+      this.namesakes.has(i) ? undefined : match && this.withRemovals(match),
+    );
     const replaced = new Set(this.matches.map((match) => match?.row));
-    const present = [...this.removed].find((row) => replaced.has(row))?.result.key;
-    if (present !== undefined)
-      throw new UsageError(`--remove ${present}: this run has the student's hand-in. Leave out the hand-ins.`);
     const sources = students.flatMap(({ attempts }) => attempts.map(({ source }) => source));
     this.roots = new Set([...sources, ...account.map(({ path }) => path)].flatMap((path) => rootOf(path) ?? []));
     const absent = rows.filter((row) => !replaced.has(row) && !this.removed.has(row));
     for (const row of absent) if (this.isSettled(row, absent)) this.removed.add(row);
     this.kept = absent.filter((row) => !this.removed.has(row));
-    const handedIn = students.map((student, i) => withAccount(student, this.matches[i]?.row.student));
+    const handedIn = students.map((student, i) => {
+      const earlier = this.matches[i]?.row.student;
+      const namesake =
+        this.namesakes.get(i) ?? absent.find(({ result }) => result.key === earlier?.namesake)?.result.key;
+      return { ...withAccount(student, earlier), namesake };
+    });
     this.students = [...handedIn, ...this.kept.map(({ student }) => student)];
     return this.students;
+  }
+
+  /**
+   * If only the name connects a hand-in with a row, `--remove` says that they are one student. The hand-in then takes
+   * over that row's key and account, and loses the row that an earlier run has given it.
+   */
+  private withRemovals({ row, isByName }: RowMatch): RowMatch {
+    const { key, namesake } = row.result;
+    const earlier = this.named.find(({ result }) => result.key === namesake) ?? row;
+    if (!this.removed.delete(earlier)) return { row, isByName };
+    if (earlier !== row) this.removed.add(row);
+    else if (!isByName && !this.saved!.removed.includes(key))
+      throw new UsageError(`--remove ${key}: this run has the student's hand-in. Leave out the hand-ins.`);
+    return { row: earlier, isByName: false };
+  }
+
+  /** Lets no hand-in replace a row that has only its name, and other files. @returns whether there was one */
+  separateNamesakes(submissions: readonly Submission[]): boolean {
+    const count = this.namesakes.size;
+    for (const [i, match] of this.matches.entries()) {
+      const { files, rivals } = submissions[i]!;
+      const hashes = (rivals?.attempts ?? [{ files }]).map((each) => each.files.size > 0 && hashOfFiles(each.files));
+      if (match?.isByName === true && !hashes.includes(match.row.result.filesHash ?? false))
+        this.namesakes.set(i, match.row.result.key);
+    }
+    return this.namesakes.size > count;
+  }
+
+  /** The roster or the course file may not allow for the rows of `separateNamesakes`. Then we say why these exist. */
+  explaining(reading: Promise<FoundClass>): Promise<FoundClass> {
+    const keys = [...this.namesakes.values()].join();
+    const remedy = `Only the name connects a hand-in with ${keys}. If it is the same student, add --remove ${keys}.`;
+    return reading.catch((error: unknown) => {
+      throw error instanceof UsageError ? new UsageError(`${visibleText(remedy)} Otherwise: ${error.message}`) : error;
+    });
   }
 
   /** A row without a grade is obsolete if its download is given again, and lacks only such rows. */
@@ -117,9 +165,8 @@ export class Regrade {
       const kept = this.kept[i - this.matches.length];
       const saved = kept ?? this.matches[i]?.row;
       const { typekv, version } = kept ?? { typekv: this.run.typekv, version: VERSION };
-      const replaces = kept?.replaces;
       const [rules, roster] = [rowRules(this.run.assignment, settings[i]), rosterHash(student)];
-      this.records.set(keys[i]!, { student: forRecord(this.students[i]!), rules, roster, typekv, version, replaces });
+      this.records.set(keys[i]!, { student: forRecord(this.students[i]!), rules, roster, typekv, version });
       const changedRules =
         saved?.rules === undefined ? [] : [...differentRules(saved.rules, rules), ...(hasSameTests ? [] : ['tests'])];
       this.current.set(keys[i]!, { student, roster, changedRules });
@@ -135,36 +182,17 @@ export class Regrade {
    */
   withoutKept(found: FoundClass): FoundClass {
     const kept = new Set(this.kept.map(({ result }) => result.key));
-    const submissions = found.submissions.map((submission, i) => {
-      checkNotTooLate(submission, this.matches[i]?.row, this.run);
-      const replaces = this.replacedSource(submission, i);
-      if (replaces === undefined) return submission;
-      this.records.set(submission.key, { ...this.records.get(submission.key)!, replaces });
-      const note = `This hand-in replaces ${replaces}, which has the same name.`;
-      return { ...submission, notes: [...submission.notes, note] };
-    });
-    return { ...found, submissions: submissions.filter(({ key }) => !kept.has(key)) };
-  }
-
-  /** Like `doubtfulSource`, but it is remembered while the files stay the same, so a repeated run has the same note. */
-  private replacedSource(submission: Submission, i: number): string | undefined {
-    const row = this.matches[i]?.row;
-    if (row === undefined) return undefined;
-    return row.result.filesHash === hashOfFiles(submission.files) ? row.replaces : this.doubtfulSource(submission, i);
-  }
-
-  /** The source of the row that a submission replaces, if it has other files and may be a namesake's. */
-  private doubtfulSource({ files }: Submission, i: number): string | undefined {
-    const { row, isByName = false } = this.matches[i] ?? {};
-    return isByName && row!.result.filesHash !== hashOfFiles(files) ? row!.result.source : undefined;
+    found.submissions.forEach((submission, i) => checkNotTooLate(submission, this.matches[i]?.row, this.run));
+    return { ...found, submissions: found.submissions.filter(({ key }) => !kept.has(key)) };
   }
 
   /** Adds the kept rows, and their problems, to the results of this run. */
   merged(results: ClassResults): ClassResults {
     if (this.kept.length === 0) return results;
-    const rows = this.kept.map(({ result, typekv }): SubmissionResult => {
+    const rows = this.kept.map(({ result, typekv, version }): SubmissionResult => {
       const notes = result.notes.filter((note) => note !== OTHER_TYPEKV);
-      return { ...result, notes: typekv === this.run.typekv ? notes : [...notes, OTHER_TYPEKV] };
+      const toCheck = predatesConfirmations(version) ? undefined : result.toCheck;
+      return { ...result, toCheck, notes: typekv === this.run.typekv ? notes : [...notes, OTHER_TYPEKV] };
     });
     const { account, courseProblems = [] } = this.saved!.results;
     const problems = courseProblems.filter(({ subject }) => rows.some(({ key }) => key === subject));
@@ -234,12 +262,8 @@ export class Regrade {
 
   /** Says what becomes of the rows of the folder. */
   remarks({ submissions }: FoundClass): readonly string[] {
-    const rows = this.matches.map((match, i) => ({
-      submission: submissions[i]!,
-      before: match?.row.result,
-      isDoubtful: this.doubtfulSource(submissions[i]!, i) !== undefined,
-    }));
-    return describeRegrade({ rows, kept: this.kept, removed: [...this.removed], typekv: this.run.typekv });
+    const added = this.matches.flatMap((match, i) => (match === undefined ? submissions[i]!.key : []));
+    return describeRegrade({ added, kept: this.kept, removed: [...this.removed], typekv: this.run.typekv });
   }
 }
 

@@ -30,7 +30,8 @@ function assignmentRules(assignment: Assignment): RowRules {
   const { name, zone, helpSettings, parts, dropped, deadline, late, isUndatedOnTime, attempt, commit, ...rest } =
     assignment;
   // Only `term` uses the late budget and `out-of`. The row's own settings say what the entries of students mean for it.
-  const { lateBudget, outOf, students, withdrawn, labs, tests, place, ...others } = rest;
+  // A confirmation changes no score, so each run applies it to the kept rows, too.
+  const { lateBudget, outOf, students, confirmations, withdrawn, labs, tests, place, ...others } = rest;
   others satisfies NoOthers;
   const { guesses, help, algorithmHints, ...otherHelp } = new Course(helpSettings).gradeSettings;
   otherHelp satisfies NoOthers;

@@ -13,7 +13,7 @@ export interface RowMatch {
 }
 
 /**
- * @param removed rows that no name matches
+ * @param removed a name matches these rows first
  * @returns in the order of the students
  * @throws UsageError if a name does not tell which row is a student's
  */
@@ -46,7 +46,9 @@ export function findRows(
     marks.get(student)![kind].some((mark) => marks.get(row.student)![kind].includes(mark));
   for (const kind of ['account', 'place', 'source'] as const) match(false, (student, row) => share(kind, student, row));
   const nameOf = new Map(students.map((student) => [student, nameKey(student.name)]));
-  const [unclear] = match(true, (student, row) => !removed.has(row) && names.get(row)!.includes(nameOf.get(student)!));
+  const hasName = (student: Student, row: SavedRow): boolean => names.get(row)!.includes(nameOf.get(student)!);
+  match(true, (student, row) => removed.has(row) && hasName(student, row));
+  const [unclear] = match(true, (student, row) => !removed.has(row) && hasName(student, row));
   if (unclear !== undefined) throw new UsageError(visibleText(unclearMessage(...unclear)));
   // When groups change, a person could stay in a kept row, and be in a new one, too.
   for (const student of students) {

@@ -31,8 +31,6 @@ export interface RowRecord {
   readonly typekv?: string;
   /** The version of that TypeKV, if it is known. */
   readonly version?: string;
-  /** The source of the hand-in that these files have replaced, if only the name has matched them. */
-  readonly replaces?: string;
 }
 
 const maybeText = optional(text);
@@ -48,7 +46,6 @@ export const CLASS_RECORD_SHAPE = fields<ClassRecord>({
       roster: maybeText,
       typekv: maybeText,
       version: maybeText,
-      replaces: maybeText,
     }),
   ),
 });

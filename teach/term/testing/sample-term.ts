@@ -6,7 +6,7 @@ import { parse } from 'csv-parse/sync';
 import { stringify } from 'yaml';
 
 import { EDITION } from '#grader/catalogue/course';
-import { select } from '#grader/run/plan/plan';
+import { type Selection, select } from '#grader/run/plan/plan';
 import { decodeText } from '#kit/decode-text';
 import { ClassFolder } from '#teach/class/class-folder';
 import { gradeClass } from '#teach/class/grade-class';
@@ -15,6 +15,7 @@ import { readClass } from '#teach/class/read-class';
 import type { ClassResults } from '#teach/class/results';
 import { type TermFlags, define, term } from '#teach/commands/term';
 import { withScores } from '#teach/course/class-scores';
+import { withConfirmations } from '#teach/course/confirmations';
 import { partsToGrade, readAssignment } from '#teach/course/course-options';
 import { writeGradebook } from '#teach/gradebook/class-gradebook';
 import { readRoster } from '#teach/gradebook/roster';
@@ -70,6 +71,22 @@ export class SampleTerm extends SampleFolder {
     const found = await readClass([join(this.path, download)], { selection, assignment, roster });
     const folder = new ClassFolder(join(this.path, 'grades', out));
     folder.writeGrade = () => {};
+    const graded = await gradeClass(found, {
+      selection,
+      folder,
+      typekv: 'a',
+      queue: this.queue(selection),
+      checkTypes: async () => new Map(),
+      finished() {},
+    });
+    const results = withConfirmations(withScores(graded, found, assignment, EDITION), found.confirmed);
+    folder.writeClass(results);
+    writeGradebook({ lines: [], exitCode: 0 }, found, results, folder.path);
+    return results;
+  }
+
+  /** A queue that runs no code. The text of a solution says which tests fail. */
+  queue(selection: Selection): JobQueue {
     const run = async ({ files }: GradeJob): Promise<JobEnd> => {
       this.jobs += 1;
       const fails = /fails (\S+)/.exec(atob(Object.values(files)[0]!))![1]!;
@@ -83,18 +100,7 @@ export class SampleTerm extends SampleFolder {
       const results = { parts: [{ tests }], wallSeconds: 0, cpuSeconds: 0 };
       return { kind: 'graded', results, reports: [] } as unknown as JobEnd;
     };
-    const graded = await gradeClass(found, {
-      selection,
-      folder,
-      typekv: 'a',
-      queue: { run, close: async () => {} } as JobQueue,
-      checkTypes: async () => new Map(),
-      finished() {},
-    });
-    const results = withScores(graded, found, assignment, EDITION);
-    folder.writeClass(results);
-    writeGradebook({ lines: [], exitCode: 0 }, found, results, folder.path);
-    return results;
+    return { run, close: async () => {} } as JobQueue;
   }
 
   /** @param line the arguments of the command, in which `..` is this folder */

@@ -19,6 +19,13 @@ export interface Upload {
   readonly work: keyof typeof POINTS;
 }
 
+interface CountingUpload {
+  readonly points: number;
+  readonly daysLate: number;
+  /** The last work, if all uploads came after the last day. */
+  readonly tooLate?: Upload['work'];
+}
+
 /** What the instructor has decided for one person in one assignment. */
 export interface Decision {
   readonly extensionDays?: number;
@@ -66,23 +73,22 @@ export class TermModel {
     });
   }
 
-  /** Whether the instructor must see a zero: the student has worked, and nobody has decided on the score. */
+  /** Whether the instructor must confirm a zero: the work has no points, and nobody has decided on the score. */
   hasZeroOnWork(assignment: AssignmentName, name: Name): boolean {
     const { excusedIn, score } = this.decision(assignment, name);
     if (this.withdrawn.has(name) || excusedIn !== undefined || score !== undefined) return false;
-    const isZero = this.cells(name)[ASSIGNMENTS.indexOf(assignment)] === '0';
-    const hasWorked = this.uploadsOf(assignment, name).some(({ work }) => work !== 'stubs');
-    return hasWorked && (isZero || this.countingWork(assignment, name)?.points === 0);
+    const work = this.countingWork(assignment, name);
+    return work?.points === 0 && (work.tooLate === undefined || POINTS[work.tooLate] === 0);
   }
 
   /** The last upload until the end of the late days. A group has the longest extension of its members. */
-  private countingWork(assignment: AssignmentName, name: Name): { points: number; daysLate: number } | undefined {
+  private countingWork(assignment: AssignmentName, name: Name): CountingUpload | undefined {
     const group = PEOPLE.filter((other) => authorFor(other) === authorFor(name));
     const extensions = group.map((member) => this.decision(assignment, member).extensionDays ?? 0);
     const due = this.deadlines[assignment] + Math.max(...extensions);
     const uploads = this.uploadsOf(assignment, name);
     const accepted = uploads.findLast(({ day }) => day <= due + LAST_DAY);
-    if (accepted === undefined) return uploads.length === 0 ? undefined : { points: 0, daysLate: 0 };
+    if (accepted === undefined) return uploads.at(-1) && { points: 0, daysLate: 0, tooLate: uploads.at(-1)!.work };
     return { points: POINTS[accepted.work], daysLate: Math.max(0, accepted.day - due) };
   }
 }

@@ -1,0 +1,80 @@
+/**
+ * A doubtful score is in no file to import until the instructor confirms it. A confirmation names the row and the
+ * score, so it does not cover another score after a later hand-in.
+ */
+import { shellCommand } from '#grader/shell-command';
+import { UsageError } from '#grader/usage-error';
+import { visibleText } from '#kit/visible-text';
+import { needsScore } from '#teach/class/personal-grades';
+import type { ClassResults, SubmissionResult } from '#teach/class/results';
+
+import type { Assignment, Confirmation } from './course';
+import { SCORE } from './read-hand-points';
+import { aboutNamesake } from './reasons-to-check';
+
+/** Reads the value of `--confirm`: `ada=0,bob=16`. @throws UsageError */
+export function parseConfirmations(option = ''): Confirmation[] {
+  const items = option.split(',').filter((item) => item !== '');
+  return items.map((item) => {
+    const [, id, score = ''] = /^(.+)=(.*)$/.exec(item) ?? [];
+    if (id !== undefined && SCORE.test(score)) return { id, place: '--confirm', scores: [Number(score)] };
+    throw new UsageError(visibleText(`--confirm ${item}: expected a row key and its points, as in ada=0.`));
+  });
+}
+
+/** The number that `class` would import for a row: its score, or its points if there is no course file. */
+export function gradeToImport(row: SubmissionResult, { possibleScore }: ClassResults): number | undefined {
+  if (row.state !== 'graded') return undefined;
+  return possibleScore === undefined ? row.earned : row.score;
+}
+
+/**
+ * Marks the rows with a doubtful score that is not confirmed. It also covers the rows that a regrade keeps.
+ *
+ * @param confirmed the confirmed scores, by key
+ * @param stored the rows before this run. Without a course file, they keep a confirmation while their files stay
+ */
+export function withConfirmations(
+  results: ClassResults,
+  confirmed: ReadonlyMap<string, readonly number[]> = new Map(),
+  stored: readonly SubmissionResult[] = [],
+): ClassResults {
+  const remembered = results.possibleScore === undefined ? stored : [];
+  const submissions = results.submissions.map(({ confirmedScore: _score, isWithheld: _mark, ...row }) => {
+    const grade = gradeToImport(row, results);
+    const doubt = row.toCheck ?? aboutNamesake(row, results.submissions);
+    if (grade === undefined || doubt === undefined || !needsScore(row) || row.people?.length === 0) return row;
+    const earlier = remembered.find(({ key, filesHash }) => key === row.key && filesHash === row.filesHash);
+    const scores = confirmed.get(row.key) ?? [earlier?.confirmedScore];
+    if (scores.includes(grade)) return { ...row, confirmedScore: grade };
+    return { ...row, confirmedScore: scores.at(-1), isWithheld: true as const };
+  });
+  return { ...results, submissions };
+}
+
+/** Why a score is withheld. @param confirmed another score that the instructor has confirmed for the row */
+export function whyWithheld(reasons: readonly (string | undefined)[], score: number, confirmed?: number): string {
+  const instead = confirmed === undefined ? '' : `, but you have confirmed ${confirmed}`;
+  return [`The score is ${score}${instead}.`, ...reasons].filter(Boolean).join(' ');
+}
+
+/** What to print so that the instructor can confirm these scores. The last line is never wrapped, for pasting. */
+export function howToConfirm(scores: readonly { key: string; score: number }[], assignment?: Assignment): string[] {
+  if (scores.length === 0) return [];
+  if (assignment === undefined) {
+    const option = shellCommand(['--confirm', scores.map(({ key, score }) => `${key}=${score}`).join()]);
+    return ['', 'To confirm the listed scores, repeat the command with this option:', `  ${option}`];
+  }
+  // An assignment has only one such setting, so the new one also has the earlier confirmations.
+  const { name, confirmations = [] } = assignment;
+  const entries = new Map(confirmations.map((each) => [each.id, each.scores]));
+  for (const { key } of scores)
+    entries.set(key, [...new Set(scores.flatMap((each) => (each.key === key ? each.score : [])))]);
+  const texts = Array.from(entries, ([id, values]) => {
+    const key = /^\w[\w@.-]*$/.test(id) ? id : JSON.stringify(id);
+    return `${key}: ${values.length === 1 ? values[0] : `[${values.join(', ')}]`}`;
+  });
+  const verb = confirmations.length === 0 ? 'add this line to' : "let this line replace 'confirm' in";
+  const advice = [`To confirm the listed scores, ${verb} the`, `assignment ${name}, and repeat the command:`];
+  return ['', ...advice, `    confirm: { ${texts.join(', ')} }`];
+}
