@@ -20,7 +20,8 @@ const PROGRAM = [
   join(PROJECT_ROOT, 'teach/class/testing/stopped-class.ts'),
 ];
 const OPTIONS = '--course course.yml --out grades';
-const REGRADE = `class in/ada --remove ben ${OPTIONS}`;
+// A copy of the home has other paths, so only the name connects Ada with her row.
+const REGRADE = `class in/ada --remove ben,ada ${OPTIONS}`;
 const TERM = 'term grades --course course.yml --out term';
 const COURSE = 'timezone: UTC\nassignments:\n  a: { parts: { lab1: 20 } }\n';
 
