@@ -1,5 +1,5 @@
 /** What the term knows about one person in one assignment. The table, the pages and the problems all follow from it. */
-import { GRADE_OPTIONS, type GradeOptions, differentOptions, gradeOptionWords } from '#grader/run/plan/grade-options';
+import { type GradeOptions, differentOptions, gradeOptionWords } from '#grader/run/plan/grade-options';
 import { fromStored } from '#teach/class/jobs/class-options';
 import type { HandPoints } from '#teach/course/course';
 
@@ -70,14 +70,8 @@ export function testedWork({ state, reading, byHand }: CellRecord): Reading | un
 /** Says that a score may come from a trial. It counts, because an instructor may choose other seeds on purpose. */
 export function trialWarning(cell: CellRecord): string | undefined {
   const reading = testedWork(cell);
-  if (reading === undefined) return undefined;
-  if (trialFlags(reading).length === 0) return undefined;
+  if (reading === undefined || differentOptions(reading.grading.options, {}).length === 0) return undefined;
   return `${reading.folder.path} was graded with ${describeOptions(reading.grading)}. Students may see other points.`;
-}
-
-/** The flags of the options that differ from those of a student's own grade. */
-export function trialFlags({ grading }: Reading): string[] {
-  return differentOptions(grading.options, {}).map((name) => GRADE_OPTIONS[name].flag);
 }
 
 export function testsAndSeeds({ grading }: Reading): string {

@@ -57,9 +57,7 @@ export function rowScore(reading: Reading, settings: RowSettings): RowScore {
   const later = `Fetch the work again after ${timeText(end, assignment.zone)}, and grade it into ${path}.`;
   if (isExtended(reading, work.counting))
     return { gap: `The student was given more time after the work was read. ${later}`, isOutdated: true };
-  return reading.readAt === undefined
-    ? counted
-    : { ...counted, provisional: `The work was read before the last day. ${later}` };
+  return reading.readAt === undefined ? counted : { ...counted, provisional: `Later work may count. ${later}` };
 }
 
 /** The last instant at which new work of the student would count; `undefined` if there is no such limit or work. */
@@ -89,9 +87,7 @@ function worksOf(
   settings: RowSettings,
 ): readonly CountingWork[] | undefined {
   if (choice?.use !== settings.use || (choice === undefined && (attempt?.count ?? 1) > 1)) return undefined;
-  const recorded = choice?.attempts ?? [
-    { time: attempt?.time, isLate: attempt?.isLate, lateSeconds: attempt?.lateSeconds },
-  ];
+  const recorded = choice?.attempts ?? [{ ...attempt }];
   const attempts = recorded.map((each) => ({ ...each, items: [], source: '' }));
   return countingWorks(assignment, attempts, settings, (each) => 'isNamed' in each);
 }

@@ -5,7 +5,7 @@ import { gradeOf } from '#teach/class/personal-grades';
 import { type Problem, type ProblemGroup, TO_CHECK } from '#teach/class/problems';
 import { howToConfirm } from '#teach/course/confirmations';
 
-import { type CellRecord, isGap, testedWork, testsAndSeeds, trialFlags, trialWarning } from './cell-record';
+import { type CellRecord, isGap, testedWork, testsAndSeeds, trialWarning } from './cell-record';
 import type { GradedFolder } from './read-folders';
 import type { TermRow, TermTable } from './term-table';
 
@@ -64,12 +64,6 @@ export function namesOf(rows: readonly TermRow[]): string {
   return rows.map(nameWithId).join('; ');
 }
 
-function otherOptions(cell: CellRecord): string | undefined {
-  const warning = trialWarning(cell);
-  if (warning === undefined) return undefined;
-  return `${warning} If this was a trial, run class again without ${trialFlags(cell.reading!).join(' and ')}.`;
-}
-
 function unknownTests(cell: CellRecord): string | undefined {
   const folder = testedWork(cell)?.folder;
   if (folder?.hasUnknownTests !== true) return undefined;
@@ -83,7 +77,7 @@ export function gradingRemarks({ rows, columns }: TermTable): string[] {
     const readings = cells.flatMap((cell) => testedWork(cell) ?? []);
     const isMixed = new Set(readings.map((each) => testsAndSeeds(each) + each.grading.typekv)).size > 1;
     const mixed = `${assignment.name} was graded with different tests, seeds or versions of TypeKV.`;
-    const remarks = [...cells.map(otherOptions), ...cells.map(unknownTests), isMixed ? mixed : undefined];
+    const remarks = [...cells.map(trialWarning), ...cells.map(unknownTests), isMixed ? mixed : undefined];
     return [...new Set(remarks)].filter((remark) => remark !== undefined);
   });
 }

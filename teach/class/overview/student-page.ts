@@ -46,13 +46,8 @@ function gradeWords(submission: SubmissionResult, { possible, possibleScore }: C
   const { state, earned, score, isWithheld } = submission;
   if (state !== 'graded') return 'No grade';
   const scoreWords = score === undefined ? undefined : `score ${score} of ${possibleScore}`;
-  const words = [
-    `${earned} of ${possible} points`,
-    scoreWords,
-    latenessWords(submission),
-    isWithheld && 'not confirmed',
-  ];
-  return words.filter((each) => each !== undefined).join('; ');
+  const words = [`${earned} of ${possible} points`, scoreWords, latenessWords(submission)];
+  return [...words, isWithheld && 'not confirmed'].filter((each) => each !== undefined).join('; ');
 }
 
 function filesSection(submission: SubmissionResult): string {

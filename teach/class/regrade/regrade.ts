@@ -8,6 +8,7 @@ import { createHash } from 'node:crypto';
 import { differentOptions } from '#grader/run/plan/grade-options';
 import { UsageError } from '#grader/usage-error';
 import { VERSION } from '#grader/version';
+import { quantity } from '#kit/quantity';
 import { visibleText } from '#kit/visible-text';
 import { type ChangeCauses, type SubmissionChange, describeCauses } from '#teach/class/changes';
 import { withDistinctNames } from '#teach/class/describe';
@@ -26,13 +27,13 @@ import { readSavedClass } from '#teach/stored/read-saved-class';
 
 import { type RowHistory, historyWithoutHandIn } from './change-log';
 import { changedGrade } from './changed-grades';
-import { type CurrentRow, type RunSettings, checkKept, checkNotTooLate } from './check-kept';
-import { describeRegrade } from './describe-regrade';
+import { type CurrentRow, type RunSettings, checkKept, checkNotTooLate, listed } from './check-kept';
 import { differentRules, rowRules } from './row-rules';
 import { type RowMatch, findRows } from './same-student';
 import { type ClassRecord, type RowRecord, type SavedClass, type SavedRow, forRecord } from './saved-class';
 
 const OTHER_TYPEKV = 'Another version of TypeKV has graded this hand-in.';
+const GRADE_OLDER = 'To grade them with this version, name their hand-ins. Their points can then change.';
 
 const REMOVED = 'Cause: --remove.';
 const SETTLED = 'Cause: the download no longer has this row.';
@@ -263,8 +264,20 @@ export class Regrade {
   /** Says what becomes of the rows of the folder. */
   remarks({ submissions }: FoundClass): readonly string[] {
     const added = this.matches.flatMap((match, i) => (match === undefined ? submissions[i]!.key : []));
-    return describeRegrade({ added, kept: this.kept, removed: [...this.removed], typekv: this.run.typekv });
+    const keysOf = (rows: Iterable<SavedRow>): string[] => Array.from(rows, ({ result }) => result.key);
+    const keeps = `The folder keeps ${quantity(this.kept.length, 'submission')} from earlier runs`;
+    const older = this.kept.filter(({ typekv }) => typekv !== this.run.typekv);
+    return [
+      ...remark(keeps, keysOf(this.kept), 'To remove one, use --remove KEY.'),
+      ...remark('Graded by another version of TypeKV', keysOf(older), GRADE_OLDER),
+      ...remark('New in the folder', this.kept.length === 0 ? [] : added),
+      ...remark('No longer in the folder', keysOf(this.removed)),
+    ];
   }
+}
+
+function remark(text: string, keys: readonly string[], advice = ''): string[] {
+  return keys.length === 0 ? [] : [visibleText(`${text}: ${listed(keys)}. ${advice}`)];
 }
 
 /** A hand-in that came by email keeps the account that the platform has given to its student. */
