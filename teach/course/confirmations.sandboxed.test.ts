@@ -103,8 +103,8 @@ function commit(name: string, files: Files, day: number): void {
 
 describe('in a class of 30 with five late and two untouched hand-ins, only these two are listed', () => {
   const CLASS = Array.from({ length: 30 }, (_, i) => i);
-  /** The first five are late, two of them beyond the last day. Every third student has lost points. */
-  const dayOf = (i: number): number => (i < 5 ? 11 + i : 10);
+  /** The first five are up to three days late. Every third student has lost points. */
+  const dayOf = (i: number): number => (i < 5 ? 11 + (i % 3) : 10);
   const filesOf = (i: number) => (home: string) =>
     i >= 28 ? stubs(home) : solution(home, i % 3 === 0 ? 'lab1/put' : 'nothing');
 
@@ -130,8 +130,8 @@ describe('in a class of 30 with five late and two untouched hand-ins, only these
   });
 
   test('on Moodle', async () => {
-    const remarks = ['10 hours 1 min late', '1 day 10 hours late', ...[2, 3, 4].map((n) => `${n} days 10 hours late`)];
-    const rows = CLASS.map((i) => [dayOf(i), '10:00 AM', remarks[i] ?? ''] as const);
+    const remarks = ['10 hours 1 min late', '1 day 10 hours late', '2 days 10 hours late'];
+    const rows = CLASS.map((i) => [dayOf(i), '10:00 AM', remarks[dayOf(i) - 11] ?? ''] as const);
     course();
     await check(onMoodle(rows, filesOf));
   });
@@ -220,7 +220,6 @@ describe("the platform's word on lateness", () => {
     ['another zone with the same late days', 11, '3:00 PM', '10 hours 1 min late', false],
     ['the minute of the deadline', 10, '11:59 PM', '30 secs late', false],
     ['the last minute of a late day', 11, '11:59 PM', '1 day late', false],
-    ['two days after the last day', 16, '2:00 AM', '4 days 21 hours late', false],
     ['an extension in Moodle', 11, '2:00 AM', 'Extension granted until: Thursday, 12 March 2026, 1:00 PM', false],
     ['an extension', 12, '2:00 AM', '1 day 2 hours late', false, 'students: { s0: { extension: 1 day } }'],
     ['a stated time', 11, '2:00 AM', '', false, 'students: { s0: { submitted: 2026-03-12 10:00 } }'],

@@ -1,4 +1,4 @@
-/** Why a score is doubtful. What simply follows from the rules of the course file, such as a penalty, is not. */
+/** Why a score is doubtful. A penalty that follows from the course file is not, unless it leaves 0. */
 import { quantity } from '#kit/quantity';
 import type { SubmissionOrigin, SubmissionResult } from '#teach/class/results';
 import type { RepositoryCommit } from '#teach/hand-in/hand-in';
@@ -22,7 +22,7 @@ export interface ScoredWork extends WorkScore {
 export function reasonsToCheck(row: SubmissionResult, work?: ScoredWork): string | undefined {
   const isZero = (work?.before ?? row.earned) === 0;
   const reasons = [
-    isZero && aboutZero(row),
+    isZero ? aboutZero(row) : work?.score === 0 && aboutFullPenalty(work),
     aboutBrokenPart(row),
     aboutLeftOut(row, work, isZero),
     work && (aboutDeadline(row, work) ?? aboutPlatform(work)),
@@ -47,6 +47,12 @@ function aboutZero({ isUntouched, tests }: SubmissionResult): string {
   if (isUntouched === true) return 'The graded files are untouched stubs. The work may be in another place.';
   const stopsAtStubs = tests.length > 0 && tests.every(({ failure }) => failure?.rule === 'not implemented');
   return `The hand-in has work, but earns no points.${stopsAtStubs ? ` ${AT_STUBS}` : ''}`;
+}
+
+/** A forgotten extension or a mistyped deadline would cost the whole score. */
+function aboutFullPenalty({ assignment, timing, before }: ScoredWork): string {
+  const cause = timing.daysLate! > assignment.late.lastDay ? 'came after the last day' : 'has the full late penalty';
+  return `The work ${cause}, and would score ${before} on time. 'extension' accepts it.`;
 }
 
 const AT_STUBS = 'Each test stops at a stub. If that is in an earlier part, --assume can replace the part.';

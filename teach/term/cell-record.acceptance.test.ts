@@ -177,14 +177,20 @@ describe('after the last day', () => {
     expect(sample.term().output).toContain('Older scores are still in');
   });
 
-  test('class and term list each hand-in without points, but neither a full penalty nor a score by hand', async () => {
+  test('class and term list each zero, but not a score by hand', async () => {
     course('cy: { score: 0, reason: x }', { late: 'penalty: 100%' });
     for (const name of ['ada', 'cy']) commit(`a/${name}`, solution(`a/${name}`, 'lab'), 9);
     commit('a/bob', stubs('a/bob'), 9);
     commit('a/dan', solution('a/dan'), 11);
     const { submissions } = await sample.grade('a');
-    expect(submissions.filter(({ toCheck }) => toCheck !== undefined).map(({ key }) => key)).toEqual(['ada', 'bob']);
-    expect(sample.term().output).toMatch(/scores \(2\) a: ada .* earns no points.* a: bob .* untouched stubs/);
+    expect(submissions.filter(({ toCheck }) => toCheck !== undefined).map(({ key }) => key)).toEqual([
+      'ada',
+      'bob',
+      'dan',
+    ]);
+    expect(sample.term().output).toMatch(
+      /\(3\) a: ada .* no points.* a: bob .* untouched.* a: dan .* full late penalty/,
+    );
   });
 
   test('a late commit that costs nothing, and work for the next assignment, are not listed', async () => {

@@ -53,7 +53,7 @@ test('the example of docs/course-file.md gives the scores of the page, also in t
 });
 
 test('the budget is spent by deadline and per member, and work without a score spends none', async () => {
-  course({ a: `${LATE}, confirm: { eve: 0 }` });
+  course({ a: `${LATE}, confirm: { bob: 0, eve: 0 }` });
   await sample.gradeUploads('a', [
     { by: 'ada', at: march(12) },
     { by: 'bob', at: march(16) },
@@ -262,10 +262,10 @@ describe('class and term ask for a second look', () => {
     expect(await looks([])).toEqual([16, '']);
   });
 
-  test('but not at an upload after the last day', async () => {
+  test('and at an upload after the last day', async () => {
     course({ top: '' });
     const { submissions } = await sample.gradeUploads('a', [{ by: 'ada', at: march(30) }]);
-    expect([submissions[0]!.score, submissions[0]!.toCheck]).toEqual([0, undefined]);
+    expect(submissions[0]).toMatchObject({ score: 0, isWithheld: true, toCheck: expect.stringContaining('last day') });
   });
 
   test('but not once the branch is named, of which the last timely commit counts', async () => {

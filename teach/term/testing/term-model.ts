@@ -19,13 +19,6 @@ export interface Upload {
   readonly work: keyof typeof POINTS;
 }
 
-interface CountingUpload {
-  readonly points: number;
-  readonly daysLate: number;
-  /** The last work, if all uploads came after the last day. */
-  readonly tooLate?: Upload['work'];
-}
-
 /** What the instructor has decided for one person in one assignment. */
 export interface Decision {
   readonly extensionDays?: number;
@@ -73,22 +66,21 @@ export class TermModel {
     });
   }
 
-  /** Whether the instructor must confirm a zero: the work has no points, and nobody has decided on the score. */
+  /** Whether a zero is doubtful: the work has no points or came too late, and nobody has decided on the score. */
   hasZeroOnWork(assignment: AssignmentName, name: Name): boolean {
     const { excusedIn, score } = this.decision(assignment, name);
     if (this.withdrawn.has(name) || excusedIn !== undefined || score !== undefined) return false;
-    const work = this.countingWork(assignment, name);
-    return work?.points === 0 && (work.tooLate === undefined || POINTS[work.tooLate] === 0);
+    return this.countingWork(assignment, name)?.points === 0;
   }
 
   /** The last upload until the end of the late days. A group has the longest extension of its members. */
-  private countingWork(assignment: AssignmentName, name: Name): CountingUpload | undefined {
+  private countingWork(assignment: AssignmentName, name: Name): { points: number; daysLate: number } | undefined {
     const group = PEOPLE.filter((other) => authorFor(other) === authorFor(name));
     const extensions = group.map((member) => this.decision(assignment, member).extensionDays ?? 0);
     const due = this.deadlines[assignment] + Math.max(...extensions);
     const uploads = this.uploadsOf(assignment, name);
     const accepted = uploads.findLast(({ day }) => day <= due + LAST_DAY);
-    if (accepted === undefined) return uploads.at(-1) && { points: 0, daysLate: 0, tooLate: uploads.at(-1)!.work };
+    if (accepted === undefined) return uploads.length === 0 ? undefined : { points: 0, daysLate: 0 };
     return { points: POINTS[accepted.work], daysLate: Math.max(0, accepted.day - due) };
   }
 }
