@@ -16,11 +16,11 @@ const decoder = new TextDecoder();
 /** Joins encoded rows, each prefixed with its length. One buffer for all of them costs much less than one per row. */
 export function encodeRows(rows: readonly Uint8Array[]): Uint8Array {
   const bytes = new Uint8Array(rows.reduce((sum, row) => sum + LENGTH_BYTES + row.length, ROWS.length));
-  const view = new DataView(bytes.buffer);
+  const prefixes = new DataView(bytes.buffer);
   bytes.set(ROWS);
   let at = ROWS.length;
   for (const row of rows) {
-    view.setUint32(at, row.length);
+    prefixes.setUint32(at, row.length);
     bytes.set(row, at + LENGTH_BYTES);
     at += LENGTH_BYTES + row.length;
   }
