@@ -303,6 +303,26 @@ describe('if only a name connects other files with a stored row', () => {
     }
   });
 
+  test("the download does not bring the old files back, unless the message's option asks for them", async () => {
+    await grade('../canvas');
+    await grade('../mail/ada --remove ada-101');
+    await expect(grade('../canvas')).rejects.toThrow(/'use'.* --remove ada-101\./);
+    expect(imported()).toEqual(['101 100', '102 100']);
+    expect((await grade('../canvas --remove ada-101')).exitCode).toBe(0);
+    expect(code('ada-101')).toContain('lab1/put');
+  });
+
+  test("the other files do not get the time of Moodle's upload, and 'use' keeps them beside the download", async () => {
+    course();
+    const line = onMoodle([[10, '9:00 AM', '']], () => (home) => solution(home, 'lab1/put'));
+    sample.write(solution('mail/s0'));
+    await grade(line);
+    const { exitCode, output } = await grade(`${line.replace('../moodle', '../mail/s0')} --remove s0-100`);
+    expect([exitCode, imported('grades/import-moodle.csv'), output]).toEqual([1, [], expect.stringMatching(/no time/)]);
+    course('students: { s0: { use: ./mail/s0, submitted: 2026-03-11 10:00 } }');
+    expect([(await grade(line)).exitCode, imported('grades/import-moodle.csv')]).toEqual([0, ['100 18']]);
+  });
+
   test('two students keep their rows once the printed option confirms them', async () => {
     sample.write(solution('monday/ada', 'lab1/put'));
     await grade('../monday/ada');

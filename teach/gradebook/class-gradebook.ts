@@ -39,8 +39,9 @@ export function withRoster(
     // A student's settings are for the hand-in that counts.
     const authors = isReplaced(match?.students[i]) ? [] : [student, ...(student.members ?? [])];
     const identities = [...authors, ...people.flatMap(identitiesOf)];
-    const time = roster && worksheetTime(roster, people);
-    const lateSeconds = roster && worksheetDelay(roster, people);
+    const uploaders = student.hasBorrowedAccount === true ? [] : people;
+    const time = roster && worksheetTime(roster, uploaders);
+    const lateSeconds = roster && worksheetDelay(roster, uploaders);
     const last = student.attempts.at(-1)!;
     return {
       ...student,

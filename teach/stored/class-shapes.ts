@@ -259,6 +259,7 @@ export const STUDENT = fields<Student>({
   notes: texts,
   ambiguity: maybeText,
   namesake: maybeText,
+  hasBorrowedAccount: mark,
 });
 
 export const CHANGES = list(

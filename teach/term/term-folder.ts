@@ -6,6 +6,7 @@ import { removeIfExists } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
 import { makeFolder } from '#server/system/make-folder';
 import { studentKeys } from '#teach/class/downloads/student-keys';
+import { fileHash, moveAside } from '#teach/class/own-files';
 import type { ProblemGroup } from '#teach/class/problems';
 import type { Gradebook, WrittenGradebook } from '#teach/gradebook/gradebook';
 import { type FolderUse, refuseForeignFolder } from '#teach/stored/folder-lock';
@@ -15,9 +16,14 @@ import { namesOf } from './term-problems';
 import type { TermTable } from './term-table';
 import { pathOfPage, studentTermPage, termCsv, termPage } from './term-views';
 
-/** Lists the pages and the files to import of the last run, so that the next one removes these and no others. */
+/**
+ * Lists the pages and the files to import of the last run, so that the next one removes these and no others. A run that
+ * has ended adds the hashes of its files, which show what the staff has edited since.
+ */
 const WRITTEN = '.written';
 const WRITTEN_PATH = /^(?:students\/[\w-]{1,240}\.html|import\/[\w-]{1,240}\/import-\w{1,20}\.csv)$/gm;
+
+const VIEWS = ['term.csv', 'index.html'];
 
 export const TERM_USE: FolderUse = { command: 'term', marker: WRITTEN };
 
@@ -31,8 +37,11 @@ export interface Term {
 /** @throws UsageError if the folder has other files, which ours could overwrite */
 export function writeTerm(out: string, { table, groups, gradebooks }: Term): WrittenGradebook[] {
   refuseForeignFolder(out, TERM_USE);
-  const earlier = readStoredText(join(out, WRITTEN), 'name a new folder')?.match(WRITTEN_PATH);
-  for (const path of earlier ?? []) removeIfExists(join(out, path));
+  const record = readStoredText(join(out, WRITTEN), 'name a new folder') ?? '';
+  const hashes = record.match(/^[\da-f]{64}$/gm);
+  for (const file of [...VIEWS, ...(record.match(WRITTEN_PATH) ?? [])].map((path) => join(out, path)))
+    if (hashes?.includes(fileHash(file)) === false) moveAside(file);
+    else removeIfExists(file);
   const write = (path: string, content: string): void => {
     makeFolder(dirname(join(out, path)));
     writeFileSync(join(out, path), content);
@@ -60,6 +69,6 @@ export function writeTerm(out: string, { table, groups, gradebooks }: Term): Wri
     const excuse = `Mark these students as excused from ${assignment.name} in your gradebook: ${namesOf(unmarked)}.`;
     return [unmarked.length === 0 ? result : { ...result, lines: [...result.lines, excuse] }];
   });
-  write(WRITTEN, paths.join('\n'));
+  write(WRITTEN, [...paths, ...[...VIEWS, ...paths].map((path) => fileHash(join(out, path)))].join('\n'));
   return written;
 }

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { treeFiles } from '#server/system/list-files';
 import { work } from '#teach/hand-in/testing/sample-hand-ins';
 
 import { SampleTerm, solution } from './testing/sample-term';
@@ -50,6 +51,17 @@ test('the example of docs/course-file.md gives the scores of the page, also in t
     '27',
     '21.5',
   ]);
+});
+
+test('a file that the staff has edited is moved aside, and no other', async () => {
+  course();
+  await sample.gradeUploads('a', [{ by: 'ada', at: march(9) }]);
+  sample.term();
+  sample.write({ 'term/term.csv': 'my remark' });
+  sample.term();
+  sample.term();
+  const moved = treeFiles(sample.path, 'term').filter((path) => path.includes('.yours'));
+  expect(moved.map((path) => [path, sample.text(path)])).toEqual([['term/term.csv.yours', 'my remark']]);
 });
 
 test('the budget is spent by deadline and per member, and work without a score spends none', async () => {

@@ -55,6 +55,8 @@ export interface Student extends Identity {
   readonly ambiguity?: string;
   /** See `SubmissionOrigin.namesake`. */
   readonly namesake?: string;
+  /** Present if the files did not come from the platform, and have the account of a row that they have replaced. */
+  readonly hasBorrowedAccount?: true;
 }
 
 /** Versions up to 0.9.0 did not record `isGroup`, so the names must differ, too. */

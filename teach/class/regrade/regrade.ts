@@ -29,7 +29,7 @@ import { type RowHistory, historyWithoutHandIn } from './change-log';
 import { changedGrade } from './changed-grades';
 import { type CurrentRow, type RunSettings, checkKept, checkNotTooLate, listed } from './check-kept';
 import { differentRules, rowRules } from './row-rules';
-import { type RowMatch, findRows } from './same-student';
+import { type RowMatch, borrowsFrom, findRows } from './same-student';
 import { type ClassRecord, type RowRecord, type SavedClass, type SavedRow, forRecord } from './saved-class';
 
 const OTHER_TYPEKV = 'Another version of TypeKV has graded this hand-in.';
@@ -113,8 +113,9 @@ export class Regrade {
     for (const [i, match] of this.matches.entries()) {
       const { files, rivals } = submissions[i]!;
       const hashes = (rivals?.attempts ?? [{ files }]).map((each) => each.files.size > 0 && hashOfFiles(each.files));
-      if (match?.isByName === true && !hashes.includes(match.row.result.filesHash ?? false))
-        this.namesakes.set(i, match.row.result.key);
+      if (match?.isByName !== true || hashes.includes(match.row.result.filesHash ?? false)) continue;
+      if (borrowsFrom(this.students[i]!, match.row)) throw new UsageError(visibleText(aboutReturn(match.row.result)));
+      this.namesakes.set(i, match.row.result.key);
     }
     return this.namesakes.size > count;
   }
@@ -276,6 +277,13 @@ export class Regrade {
   }
 }
 
+function aboutReturn({ key, source }: SubmissionResult): string {
+  return (
+    `The row ${key} has the files of ${source}, but the download has other files. Nothing was changed. ` +
+    `To keep them, name them with 'use' in the course file. To grade those of the download, add --remove ${key}.`
+  );
+}
+
 function remark(text: string, keys: readonly string[], advice = ''): string[] {
   return keys.length === 0 ? [] : [visibleText(`${text}: ${listed(keys)}. ${advice}`)];
 }
@@ -286,7 +294,7 @@ function withAccount(student: Student, earlier: Student | undefined): Student {
   const { name, id, email, platform, members } = earlier;
   const feedbackPath = earlier.attempts.findLast((attempt) => attempt.feedbackPath !== undefined)?.feedbackPath;
   const attempts = student.attempts.map((attempt) => ({ ...attempt, feedbackPath }));
-  return { ...student, name, id, email, platform, members, attempts };
+  return { ...student, name, id, email, platform, members, attempts, hasBorrowedAccount: true };
 }
 
 function rootOf(source: string): string | undefined {

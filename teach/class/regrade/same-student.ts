@@ -37,7 +37,7 @@ export function findRows(
     for (const [student, [row, other]] of found) {
       if (row === undefined || other !== undefined) continue;
       if (found.some(([rival, wanted]) => rival !== student && wanted.includes(row))) continue;
-      matches.set(student, { row, isByName });
+      matches.set(student, { row, isByName: isByName || borrowsFrom(student, row) });
       free.delete(row);
     }
     return found.filter(([student, candidates]) => candidates.length > 0 && !matches.has(student));
@@ -57,6 +57,11 @@ export function findRows(
     if (doubled.length > 0) throw new UsageError(visibleText(doubledMessage(student, doubled)));
   }
   return students.map((student) => matches.get(student));
+}
+
+/** Whether a row has this student's account only by their name, so that its files are not from the platform. */
+export function borrowsFrom(student: Student, row: SavedRow): boolean {
+  return row.student.hasBorrowedAccount === true && student.platform !== undefined && !student.hasBorrowedAccount;
 }
 
 type Marks = Readonly<Record<'account' | 'place' | 'source', readonly string[]>>;
