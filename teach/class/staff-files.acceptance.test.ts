@@ -82,6 +82,7 @@ test('a file of ours that the staff has edited is moved aside, even if other run
   write(join(home, 'grades'), Object.fromEntries(edited));
   grade(home, 'in/eva');
   expect(Object.keys(yours(home)).sort()).toEqual(VIEWS.map((name) => `${name}.yours`).sort());
-  grade(home, REGRADE);
+  // The copy has other paths, so only the name connects Ada's new files with her row.
+  grade(home, `${REGRADE},ada`);
   expect(yours(home)).toEqual(Object.fromEntries(edited.map(([name, text]) => [`${name}.yours`, text])));
 });
