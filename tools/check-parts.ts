@@ -139,7 +139,7 @@ function checkPage({ name, folder, page, title }: Part): Finding[] {
   const lost = ofPart.filter(({ docsAnchor }) => !anchors.has(docsAnchor));
   return [
     ...findings,
-    ...missingLayers(text, ofPart).map(({ problem, action }) => missing(problem, action)),
+    ...missingLayers(text, name, ofPart).map(({ problem, action }) => missing(problem, action)),
     ...lost.map(({ id, docsAnchor }) =>
       missing(`has no heading #${docsAnchor}`, `add the heading that explains the property of the test ${id}`),
     ),

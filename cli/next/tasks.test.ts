@@ -16,7 +16,7 @@ test('if a later task of its part kills a mutant in the file of a task, that tas
     if (testedLater !== undefined) return false;
     const position = taskOfTest(first!.test.id, EDITION);
     const sections = tasksOn(part.readPage());
-    const names = (at: number, file: string): boolean => sections[at]!.blocks.some(({ code }) => code.includes(file));
+    const names = (at: number, file: string): boolean => sections[at]!.opening.some(({ code }) => code.includes(file));
     return mutants.some(({ kill, edits }) => {
       if (kill?.test.startsWith(`${part.name}/`) !== true) return false;
       const [file, killer] = [basename(editedPaths(edits)[0]!), taskOfTest(kill.test, EDITION)];

@@ -27,10 +27,10 @@ export function commentHints(
   course: Course,
 ): readonly string[] {
   const section = sectionsOf(page).find((each) => each.anchor === anchor);
-  const property = section && { blocks: blocksBelow(page, section, 3) };
+  const property = section && blocksBelow(page, section, 3);
   const groups = hintGroupsOf(page).filter(({ links }) => links.includes(`#${anchor}`));
   const task = tasksOn(page)[taskOf(page, id, testsBeside(id, course))];
-  const code = [property, ...groups, task].map((passage) => codeIn(passage?.blocks ?? []));
+  const code = [property, ...groups.map(({ blocks }) => blocks), task?.opening].map((blocks) => codeIn(blocks ?? []));
   const named = [
     ...all.filter(({ name }) => stack.some((frame) => frame.name === name)),
     ...code.flatMap((spans) => all.filter(({ name }) => isNamedIn(spans, name))),

@@ -6,7 +6,7 @@ import { testsOf } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
 import { PARTS, type Part } from '#kit/parts';
 
-import { taskOf } from './task-order';
+import { taskOf, tasksOn } from './task-order';
 
 function readPage({ page }: Part): string {
   return readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`), 'utf8');
@@ -22,7 +22,7 @@ test('tests of the storage come before those of single keys, then scans, then th
 test.each(PARTS.map((part) => [part.name, part] as const))('the tasks of %s name each graded test', (_, part) => {
   // Remove the commands that run the whole part.
   const page = readPage(part).replaceAll(`\n$ npx typekv grade ${part.name}\n`, '\n');
-  const tasks = page.match(/^### Task /gm)!.length;
+  const tasks = tasksOn(page).length;
   const tests = testsOf(part, EDITION);
   expect(tests.map(({ id }) => id).filter((id) => taskOf(page, id, tests) === tasks)).toEqual([]);
 });

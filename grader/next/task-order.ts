@@ -2,14 +2,29 @@ import type { Course } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { testsOf } from '#grader/catalogue/suites';
 
+import type { Block } from './markdown-blocks';
 import { type Section, blocksBelow, sectionsOf } from './outline';
 import { codeIn } from './page-section';
 
-/** The sections `### Task …` of a page. Their blocks include those of their subsections. */
-export function tasksOn(page: string): readonly Section[] {
-  return sectionsOf(page)
-    .filter(({ level, text }) => level === 3 && text.startsWith('Task '))
-    .map((task) => ({ ...task, blocks: blocksBelow(page, task) }));
+/** A task of a page. Its blocks include those of its subsections. */
+export interface TaskSection extends Section {
+  /** The blocks before its first subsection. They name its files and functions; its rules may also name others. */
+  readonly opening: readonly Block[];
+  /** The index of the line after it. */
+  readonly end: number;
+}
+
+/** Whether a heading begins a task: `## Task 1: …` in a lesson. The page of an own lab may also have `### Task …`. */
+export function isTaskHeading({ level, text }: Pick<Section, 'level' | 'text'>): boolean {
+  return level === 2 ? /^Task \d/.test(text) : level === 3 && text.startsWith('Task ');
+}
+
+export function tasksOn(page: string): readonly TaskSection[] {
+  const sections = sectionsOf(page);
+  return sections.filter(isTaskHeading).map((task) => {
+    const next = sections.find(({ level, begin }) => begin > task.begin && level <= task.level);
+    return { ...task, blocks: blocksBelow(page, task), opening: task.blocks, end: next?.begin ?? Infinity };
+  });
 }
 
 /** The position of the test's task on the page of its part: see `taskOf`. Without the page, all tests have the same. */

@@ -1,8 +1,6 @@
 import { findTask } from './task-section';
 
-const PAGE = `## Tasks
-
-### Task 1: the storage
+const PAGE = `## Task 1: the storage
 
 Write the constructor and \`start\`.
 
@@ -10,21 +8,19 @@ Write the constructor and \`start\`.
 - \`start\` must make the
   engine ready.
 
-### Task 2: scans
+### Readers
+
+\`rawScan\` will use them, and so will \`rawGet\`.
+
+## Task 2: scans
 
 In \`raw-api.ts\`, write \`rawScan\`.
-
-#### Limits
 
 Also write \`limitOf\`.
 
 | function | when |
 | --- | --- |
 | \`inTable\` | is called last |
-
-## The contract
-
-\`rawGet\` reads.
 `;
 
 test.each([
@@ -37,6 +33,6 @@ test.each([
   expect(findTask(PAGE, stub)).toMatchObject({ heading, beginning, hint: undefined });
 });
 
-test('a function that no task names has no task', () => {
+test('a function that only the rules of a task name has no task', () => {
   expect(findTask(PAGE, 'rawGet')).toBeUndefined();
 });

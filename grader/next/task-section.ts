@@ -14,9 +14,9 @@ import { tasksOn } from './task-order';
 export function findTask(page: string, name: string): PageSection | undefined {
   const method = name.split('.').at(-1)!;
   const names = ({ text, code }: Block): boolean => (method === 'constructor' ? text : code).includes(method);
-  const task = tasksOn(page).find(({ blocks }) => blocks.some(names));
+  const task = tasksOn(page).find(({ opening }) => opening.some(names));
   if (task === undefined) return undefined;
-  const beginning = passageAbout(task.blocks, names);
+  const beginning = passageAbout(task.opening, names);
   return { heading: task.text, line: task.begin + 1, beginning, hint: undefined, hints: [] };
 }
 
@@ -37,8 +37,6 @@ export function findOwnTask(page: string, name: string): PageSection | undefined
 function passageAbout(task: readonly Block[], names: (block: Block) => boolean): string {
   const items = withoutDetails(task).filter(({ kind }) => kind === 'item');
   // A table or a code block cannot be quoted as a sentence. Instead, quote how the task begins.
-  const prose = withoutDetails(task).filter(
-    ({ kind, text }) => kind === 'paragraph' && !text.startsWith('Read first:'),
-  );
+  const prose = withoutDetails(task).filter(({ kind }) => kind === 'paragraph');
   return (items.find(names) ?? prose.find(names) ?? prose[0])?.text ?? '';
 }

@@ -13,9 +13,8 @@ import { piecesOf } from '#cli/project/merge/pieces';
 import { EDITION } from '#grader/catalogue/course';
 import { readPage } from '#grader/catalogue/course-part';
 import { isNamedIn } from '#grader/next/comment-hints';
-import type { Section } from '#grader/next/outline';
 import { codeIn } from '#grader/next/page-section';
-import { gradeCommands, taskOfTest, tasksOn } from '#grader/next/task-order';
+import { type TaskSection, gradeCommands, taskOfTest, tasksOn } from '#grader/next/task-order';
 import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
 import { type Part, PARTS, pageFile } from '#kit/parts';
@@ -43,7 +42,7 @@ function stubsOf({ folder }: Part): readonly Stub[] {
 }
 
 /** The stubs that a task names, by function or by class. It asks for a whole file if it says so, or names no stub. */
-function askedFor({ blocks }: Section, stubs: readonly Stub[]): readonly Stub[] {
+function askedFor({ opening: blocks }: TaskSection, stubs: readonly Stub[]): readonly Stub[] {
   const code = [...codeIn(blocks)];
   if (blocks.some(({ text }) => /\bthe constructor\b/i.test(text))) code.push('constructor');
   const isWhole = (file: string): boolean => blocks.some(({ text }) => text.includes(`Write the functions of ${file}`));

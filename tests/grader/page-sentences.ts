@@ -5,7 +5,7 @@
  * - code blocks, headings, table headers and questions;
  * - block quotes (questions and notes), and generated blocks (figures and tables);
  * - explanatory paragraphs (examples, reasons, common mistakes, help with failures);
- * - the section about the graded tests, and everything after it.
+ * - the reasons for our rules, the section about the graded tests, and everything after these.
  */
 export interface PageSentence {
   readonly line: number;
@@ -18,8 +18,8 @@ interface Paragraph {
 }
 
 const EXPLANATION = /^\*(Examples?|Why|Common mistakes|How to read a failure)\b/;
-/** After the requirements come tables of tests, hints and suggestions. */
-const END_OF_REQUIREMENTS = '## The graded tests';
+/** After the requirements come their reasons, tables of tests, hints and suggestions. */
+const END_OF_REQUIREMENTS = /^## (Where we differ|The graded tests)/;
 const GENERATED = /^<!-- generated: [^]*?^<!-- end generated -->$/gm;
 const ITEM = /^\s*(?:[-*]|\d+\.)\s+/;
 
@@ -36,7 +36,7 @@ function paragraphs(page: string): readonly Paragraph[] {
   let current: Paragraph | undefined;
   let closing: string | undefined;
   const all = page.split('\n');
-  const end = all.indexOf(END_OF_REQUIREMENTS);
+  const end = all.findIndex((line) => END_OF_REQUIREMENTS.test(line));
   for (const [index, line] of (end < 0 ? all : all.slice(0, end)).entries()) {
     const opening = /^```/.exec(line)?.[0];
     if (closing !== undefined) {

@@ -1,6 +1,6 @@
 /**
  * Goal: every sentence of a lab page that requires or forbids something is graded, and a mutant shows that the tests
- * notice a violation. Method: `requirements/<page>.json` names the tests and mutants of each such sentence, in the
+ * notice a violation. It stands in or before the first task whose tests check it. Method: `requirements/<page>.json` names the tests and mutants of each such sentence, in the
  * order of the page. The tests here compare that file with the page, the catalogue of graded tests, and the zoo of
  * mutants. One of a row's tests must kill one of its mutants: `zoo --quick` replays the kills that the zoo records, and
  * `requirements.acceptance.test.ts` those that a row names.
@@ -9,7 +9,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { CATALOGUE } from '#grader/catalogue/catalogue';
+import { EDITION } from '#grader/catalogue/course';
+import { testsOf } from '#grader/catalogue/suites';
 import { readKnownKills } from '#grader/mutants/known-kills';
+import { taskOf, tasksOn } from '#grader/next/task-order';
 import { PROJECT_ROOT } from '#grader/root';
 import { PARTS } from '#kit/parts';
 
@@ -28,26 +31,32 @@ import {
 const KILLS = Object.entries(readKnownKills());
 
 /** The tests and mutants of the lab to which a page belongs. */
-function knownTo(page: string): Known {
+function knownTo(page: string, text: string): Known {
   const { lab } = PARTS.find((part) => [part.page, part.folder].includes(page))!;
   const parts = PARTS.filter((part) => part.lab === lab);
+  const ofPage = parts.filter((part) => part.page === page).flatMap((part) => testsOf(part, EDITION));
+  const tasks = tasksOn(text);
   return {
+    tasks: new Map(
+      text.includes('## The contract') ? [] : ofPage.map(({ id }) => [id, tasks[taskOf(text, id, ofPage)]!]),
+    ),
     tests: new Set(CATALOGUE.filter(({ part }) => parts.some(({ name }) => name === part)).map(({ id }) => id)),
     kills: Object.fromEntries(KILLS.filter(([id]) => parts.some(({ folder }) => id.startsWith(`${folder}/`)))),
   };
 }
 
 test.each(PAGES)(
-  'each requirement on the page %s is graded and has a mutant, or the page says that it is not graded',
+  'each requirement on the page %s precedes its tests and has a mutant, or the page says that it is not graded',
   (page) => {
-    const sentences = pageSentences(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`), 'utf8'));
-    expect(problemsOf(page, sentences, readRequirements(page), knownTo(page))).toEqual([]);
+    const text = readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`), 'utf8');
+    expect(problemsOf(page, pageSentences(text), readRequirements(page), knownTo(page, text))).toEqual([]);
   },
 );
 
 const KNOWN: Known = {
   tests: new Set(['lab1/a-test', 'lab1/other-test']),
   kills: { 'lab1/a-mutant': { test: 'lab1/a-test', seed: 1 } },
+  tasks: new Map([['lab1/a-test', { text: 'Task 1', end: 6 }]]),
 };
 const OTHER_KILL: RequirementKill = { mutant: 'lab1/a-mutant', test: 'lab1/other-test', seed: 1 };
 const graded = (sentence: string): Requirement => ({ sentence, tests: ['lab1/a-test'], mutants: ['lab1/a-mutant'] });
@@ -97,6 +106,12 @@ describe('problems are reported with page, line and sentence', () => {
       page('It must.'),
       [{ ...graded('It must.'), kill: { mutant: 'lab1/b', test: 'lab1/a-test', seed: 1 } }],
       /lab1\.md:1: .*"kill" names lab1\/a-test and lab1\/b/,
+    ],
+    [
+      'a rule after the task whose test checks it',
+      [{ line: 7, text: 'It must.' }],
+      [graded('It must.')],
+      /lab1\.md:7: .*lab1\/a-test checks it in "Task 1"/,
     ],
     ['no mutant', page('It must.'), [{ ...graded('It must.'), mutants: [] }], /lab1\.md:1: .*names no mutant/],
     [

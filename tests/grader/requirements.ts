@@ -3,6 +3,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import type { KnownKill, KnownKills } from '#grader/mutants/known-kills';
+import type { TaskSection } from '#grader/next/task-order';
 
 import type { PageSentence } from './page-sentences';
 
@@ -45,6 +46,8 @@ interface NotARequirement {
 export interface Known {
   readonly tests: ReadonlySet<string>;
   readonly kills: KnownKills;
+  /** For each test of the page's part, the task that it ends. */
+  readonly tasks: ReadonlyMap<string, Pick<TaskSection, 'text' | 'end'>>;
 }
 
 const FOLDER = join(__dirname, 'requirements');
@@ -73,7 +76,7 @@ export function problemsOf(
 ): string[] {
   const table = `tests/grader/requirements/${page}.json`;
   const isListed = ({ text }: PageSentence): boolean => requirements.some(({ sentence }) => sentence === text);
-  // A contract states most requirements without a keyword, so the table may quote any sentence of the page.
+  // A page states most requirements without a keyword, so the table may quote any sentence of the page.
   const required = sentences.filter((sentence) => isRequirement(sentence) || isListed(sentence));
   const missing = required
     .filter((sentence) => !isListed(sentence))
@@ -95,9 +98,18 @@ export function problemsOf(
       return index === 0 || requirements[index - 1]?.sentence === required[index - 1]!.text
         ? [`${where} is in ${table} at another place. Bring the table into the order of the page.`]
         : [];
-    return problemsOfEntry(requirement, known, sentences[sentences.indexOf(sentence) + 1]).map(
-      (problem) => `${where}: ${problem}`,
-    );
+    const next = sentences[sentences.indexOf(sentence) + 1];
+    const problems = [...problemsOfEntry(requirement, known, next), ...problemsOfPlace(requirement, sentence, known)];
+    return problems.map((problem) => `${where}: ${problem}`);
+  });
+}
+
+/** A student reads the page from top to bottom, and must have read a rule before a test checks it. */
+function problemsOfPlace(requirement: Requirement, { line }: PageSentence, { tasks }: Known): string[] {
+  return ('tests' in requirement ? requirement.tests : []).flatMap((id) => {
+    const task = tasks.get(id);
+    if (task === undefined || line <= task.end) return [];
+    return `${id} checks it in "${task.text}", before a student has read it. Move it into that task.`;
   });
 }
 

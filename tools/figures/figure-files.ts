@@ -60,7 +60,7 @@ export function differencesFromLessons(name: string): string[] {
     const page = decodeText(readFileSync(join(PROJECT_ROOT, file)));
     if (!page.includes(`<!-- generated: simulation ${name} -->\n`)) return [];
     const prose = page
-      .split('\n## The contract')[0]!
+      .split('\n## The graded tests')[0]!
       .replace(/^<!-- generated: simulation [^]*?^<!-- end generated -->$/gm, '');
     return compareWithLesson(readFigure(name)!, prose).map((difference) => `${file}, figure ${name}: ${difference}`);
   });

@@ -20,7 +20,7 @@ export const beforeStartAfterStop = gradedTest('lab1', 'before-start-after-stop'
   seeds: 5,
   settings: [manyItemsOnce(5)],
   references: '',
-  docsAnchor: 'errors',
+  docsAnchor: 'the-storage',
   casesAreParts: false,
   cases: () => [
     testCase('A storage works only between start() and stop(), which awaits writes in flight', startsAndStops),

@@ -26,11 +26,9 @@ test('each task of a lesson is in the playground, with all its text up to the ne
   const inLessons = pages.published
     .filter(({ file }) => PARTS.some(({ page }) => outputPath(file) === `${page}.html`))
     .flatMap(({ file, tokens }) => {
-      const sections = pages.markdown.renderer.render(tokens, pages.markdown.options, {}).split(/(?=<h[23] )/);
-      return sections.flatMap((section) => {
-        const [, anchor, html] = /^<h3 id="(task-\d[^"]*)".*?<\/h3>(.*)/s.exec(section) ?? [];
-        return html === undefined ? [] : [[`${outputPath(file)}#${anchor}`, html.trim()] as const];
-      });
+      const page = pages.markdown.renderer.render(tokens, pages.markdown.options, {});
+      const sections = page.matchAll(/<(h[23]) id="(task-\d[^"]*)".*?<\/\1>(.*?)(?=<h2 |<\1 )/gs);
+      return [...sections].map(([, , anchor, html]) => [`${outputPath(file)}#${anchor}`, html!.trim()] as const);
     });
   const shown = Object.values(tasks).flatMap((ofPart) => ofPart.map(({ address, html }) => [address, html.trim()]));
   expect(Object.fromEntries(shown)).toEqual(Object.fromEntries(inLessons));

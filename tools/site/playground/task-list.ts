@@ -8,7 +8,7 @@ import { outputPath } from '#cli/docs/output-path';
 import type { Heading } from '#cli/docs/page-template';
 import type { Stubs } from '#cli/pack/stub-texts';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { taskOf } from '#grader/next/task-order';
+import { isTaskHeading, taskOf } from '#grader/next/task-order';
 import { PROJECT_ROOT } from '#grader/root';
 import { PARTS, type Part } from '#kit/parts';
 import type { Document } from '#teach/markdown/document';
@@ -87,7 +87,7 @@ function tasksOf(part: Part, pages: Pages, allStubs: readonly Stub[]): readonly 
       .map(({ id, title, kind }, _, all) => ({ id, title, kind, task: taskOf(page, id, all) }));
   const tests = testsOf(part).filter(({ kind }) => kind === 'simulated');
   const tasks = sectionsOf(document)
-    .filter(({ level, text }) => level === 3 && /^Task \d/.test(text))
+    .filter(isTaskHeading)
     .map((section, position) => ({
       number: Number(/\d+/.exec(section.text)![0]),
       title: section.text,
@@ -104,11 +104,12 @@ function tasksOf(part: Part, pages: Pages, allStubs: readonly Stub[]): readonly 
 }
 
 /**
- * The file in which a task begins, and the stubs that it names as inline code, by their function or their class. A task
- * that names only a file asks for all of it.
+ * The file in which a task begins, and the stubs that it names as inline code before its first subsection, by their
+ * function or their class. A task that names only a file asks for all of it.
  */
 function codeOf({ tokens }: Section, stubs: readonly Stub[]): Pick<Task, 'path' | 'stubs'> {
-  const inline = tokens.flatMap(({ children }) => children ?? []);
+  const end = tokens.findIndex(({ type }) => type === 'heading_open');
+  const inline = tokens.slice(0, end < 0 ? undefined : end).flatMap(({ children }) => children ?? []);
   const names = inline.filter(({ type }) => type === 'code_inline').map(({ content }) => content);
   if (inline.some(({ content }) => /\bthe constructor\b/i.test(content))) names.push('constructor');
   const named = names.flatMap((name) => stubs.filter(({ text }) => text.split(/[ .]/).includes(name)));
