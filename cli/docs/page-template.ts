@@ -100,7 +100,6 @@ ${sheets.map((path) => `<link rel="stylesheet" href="${to(path)}">`).join('\n')}
 ${topBar({ home: to('index.html'), content: `${mainLinks(sidebar, page)}\n${CONTROLS}` })}
 ${content}
 <script src="${to('assets/site.js')}"></script>
-<script src="${to('assets/sittings.js')}"></script>
 <script src="${to('assets/reading.js')}"></script>
 ${hasFigure(content) ? `<script src="${to(FIGURES_SCRIPT)}"></script>\n` : ''}</body>
 </html>

@@ -62,8 +62,8 @@ describeInBrowser('the site', () => {
   });
 
   test('on a phone, a bar names the section in view, and leads to the others', async () => {
-    await open('lab2a.html#the-contract');
-    await page.locator('.contents').getByRole('button', { name: 'The contract' }).click();
+    await open('lab1.html#task-3-scans');
+    await page.locator('.contents').getByRole('button', { name: 'Task 3: scans' }).click();
     await page.locator('.contents').getByRole('link', { name: 'The problem', exact: true }).click();
     await page.locator('.contents').getByRole('button', { name: 'The problem', expanded: false }).waitFor();
   });
@@ -89,33 +89,6 @@ describeInBrowser('the site', () => {
     await page.locator('#where-we-differ-from-the-paper + details[open]').waitFor();
     await open('lab3b.html#where-we-differ-from-the-paper');
     expect(await openBlocks()).toBe(1);
-  });
-
-  test('a task is shown alone with its rules and hints, but is printed with the whole lesson', async () => {
-    const visible = (): Promise<boolean[]> =>
-      Promise.all(
-        ['task-2-heartbeats', 'quorum-check', 'a-leader-steps-down-too-early-or-never', 'votes', 'the-idea'].map((id) =>
-          page.locator(`#${id}`).isVisible(),
-        ),
-      );
-    await open('lab2aa.html');
-    await page.locator('.sittings').getByRole('link', { name: 'Task 1' }).click();
-    await page.locator('[rel="next"]', { hasText: 'Task 2' }).click();
-    await page.getByText('You are reading: Task 2').waitFor();
-    expect(await visible()).toEqual([true, true, true, false, false]);
-    expect([await overflowOf(page), await accessibilityProblems(page)]).toEqual([0, []]);
-    await page.emulateMedia({ media: 'print' });
-    const printed = await visible();
-    await page.emulateMedia({ media: null });
-    expect(printed).not.toContain(false);
-  });
-
-  test('a link from a task to a hidden section opens the whole lesson there, and Back returns', async () => {
-    await open('lab2aa.html?sitting=3');
-    await page.getByRole('link', { name: "follower's Progress" }).click();
-    await page.waitForURL(/lab2aa\.html#what-a-leader-knows-about-its-followers$/);
-    await page.goBack();
-    await page.getByText('You are reading: Task 2').waitFor();
   });
 
   test('a button copies its command', async () => {

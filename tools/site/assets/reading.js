@@ -55,7 +55,7 @@
     const top = parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop) + 8;
     const line = Math.max(top, Math.min(top + scrollY, innerHeight - 4 * left));
     const link =
-      links[headings.findLastIndex((each) => each?.offsetParent && each.getBoundingClientRect().top <= line)];
+      links[headings.findLastIndex((each) => each && each.getBoundingClientRect().top <= line)];
     if (link === current) return;
     current?.removeAttribute('aria-current');
     current = link;
