@@ -34,7 +34,7 @@ export const jointDecisions = gradedTest('lab5c', 'joint-decisions', {
     'one of the new voters',
   points: 8,
   references: paper('section 6'),
-  docsAnchor: 'majorities',
+  docsAnchor: 'commits-and-elections',
   async run(context) {
     for (const part of [commits, slowOldVoters, earlierTerms, elections, lostElections, quorumChecks])
       await context.part(part);
