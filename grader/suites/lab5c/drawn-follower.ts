@@ -118,7 +118,7 @@ class JointFollower {
     if (may && isInstalling) return;
     check(
       node.driver(node.id).node.mayCampaign() === may,
-      PROPERTY,
+      'joint majorities',
       () =>
         `${what}. Its configuration is: ${describeConfState(confState)}. ` +
         `Expected ${may} from mayCampaignJoint, found ${!may}.`,

@@ -15,7 +15,7 @@ import { drawConfiguration, isJointMajority, votersOf } from './drawn-configurat
 import { confStateOf, nodesOf } from './joint-group';
 import { subsetsOf } from './subsets';
 
-const PROPERTY = 'joint majorities';
+const PROPERTY = 'voters and majorities';
 const NODES = [1, 2, 3, 4] as const;
 const CONFIGURATIONS = purpose('joint: drawn configurations');
 const DRAWN_CONFIGURATIONS = 100;
