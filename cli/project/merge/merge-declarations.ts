@@ -1,4 +1,4 @@
-import { mergeDoc, splitAtDoc } from './merge-doc-comment';
+import { mergeDoc, mergeMovedDoc, splitAtDoc } from './merge-doc-comment';
 import { mergeImports } from './merge-imports';
 import { mergeLines } from './merge-lines';
 import type { Conflict, Merge } from './merge-result';
@@ -44,7 +44,19 @@ class Merging {
     const at = merged.findIndex(({ name }) => name === IMPORTS);
     if (at >= 0)
       merged[at] = { ...merged[at]!, code: this.mergeImports(joinPieces(merged.filter((_, i) => i !== at))) };
-    return joinPieces(merged);
+    return this.mergeMovedDocs(joinPieces(merged));
+  }
+
+  private mergeMovedDocs(merged: string): string {
+    const docOf = (piece: Piece | undefined): string | undefined => splitAtDoc(piece?.comment ?? '')?.doc;
+    // Two declarations may have had the same comment. The one that stays with its declaration has not moved.
+    const staying = new Set([...this.given.values()].map(docOf));
+    let text = merged;
+    for (const piece of this.base.values()) {
+      const [older, newer] = [docOf(piece), docOf(this.given.get(piece.name))];
+      if (older !== undefined && newer !== undefined && !staying.has(older)) text = mergeMovedDoc(text, older, newer);
+    }
+    return text;
   }
 
   private mergePiece(own: Piece): readonly Piece[] {

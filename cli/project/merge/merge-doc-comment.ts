@@ -39,6 +39,19 @@ export function mergeDoc(base: string, own: string, given: string): string {
 }
 
 /**
+ * Merges a doc comment that is no longer above its declaration, because the student has put other code between the two.
+ * We recognize it by its words. If the text has the newer comment already, or lacks the older one, nothing changes.
+ */
+export function mergeMovedDoc(text: string, base: string, given: string): string {
+  const docs = [...text.matchAll(DOC)];
+  const hasAllOf = (doc: string, other: string): boolean => linesOf(other).every((line) => isIn(doc, line));
+  if (docs.some(([doc]) => hasAllOf(doc, given) && hasAllOf(given, doc))) return text;
+  const moved = docs.find(([doc]) => hasAllOf(doc, base));
+  if (moved === undefined) return text;
+  return text.slice(0, moved.index) + mergeDoc(base, moved[0], given) + text.slice(moved.index + moved[0].length);
+}
+
+/**
  * Whether a comment is from a release before that of `base`: it has a released line that `base` lacks, or it ends where
  * `base` continues. The second also holds if the student has cut off the end, which then comes back.
  */

@@ -56,6 +56,27 @@ test('other comments stay where they are, and a comment that was only wrapped ag
   });
 });
 
+describe('a new header and a new doc comment arrive, and all lines of the student stay', () => {
+  const given = edit('The requests.', 'All requests.')(edit('Returns a value.', 'Returns it.')(STUB));
+  const inside = (text: string): Edit => edit(`/** ${text} */`, `/**\n * ${text}\n * MINE\n */`);
+
+  test.each<readonly [string, Edit]>([
+    ['a note inside the header', inside('The requests.')],
+    ['a note inside the comment', inside('Returns a value.')],
+    ['a note at the end of a line of the comment', edit('Returns a value.', 'Returns a value. MINE')],
+    ['a note beside the comment', edit('Returns a value. */', 'Returns a value. */ // MINE')],
+    ['a header of their own', (text) => `/** MINE */\n${text}`],
+    ['an import above the header', (text) => `import { MINE } from './helper';\n${text}`],
+    ['a constant above the header', (text) => `const MINE = 1;\n${text}`],
+    ['a helper between the comment and its function', edit('export async', 'function MINE() {}\nexport async')],
+  ])('with %s', (_, change) => {
+    const { text, conflicts } = merge(STUB, change(WRITTEN), given);
+    const expected = ['/** All requests. */', '/** Returns it. */', 'MINE', "return storage.get('x')"];
+    expect([expected.filter((each) => !text!.includes(each)), conflicts]).toEqual([[], []]);
+    expect(text).not.toMatch(/\* (?:The requests|Returns a value)/);
+  });
+});
+
 test('a comment that the student has deleted stays deleted', () => {
   const own = edit('// Part lab1.\n', '')(edit('/** Returns a value. */\n', '')(WRITTEN));
   const given = edit('// Part lab1.', '// Part lab1: see the page.')(edit('Returns a value.', 'Returns it.')(STUB));
