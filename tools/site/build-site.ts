@@ -20,6 +20,7 @@ import { type Library, readDocuments } from './read-documents';
 import { playgroundPage } from './playground/playground-page';
 import { pageRenderers } from './render-pages';
 import { searchEntries } from './search/search-entries';
+import { testResults } from './search/test-results';
 import { PLAYGROUND_PAGE, sidebarOf } from './sidebar';
 import { siteAssets } from './site-assets';
 
@@ -94,7 +95,10 @@ export async function buildSite(options: BuildOptions): Promise<number> {
   }
   if (output === undefined) return pages.size;
   progress?.('Making the index of the search');
-  const index = generators('search/search-index').searchIndexScript(searchEntries(library.published));
+  const index = generators('search/search-index').searchIndexScript(
+    searchEntries(library.published),
+    testResults(library),
+  );
   const assets = [
     ...(await assetsOf([...pages.values()])),
     ['assets/search-index.js', index] as const,

@@ -5,7 +5,7 @@ import { withLicences } from '#grader/output/licence-notices';
 import { FRAME_STYLE, HEAD_SCRIPT } from '#harness/theme/frame';
 
 /** Our own assets, from `assets/`. */
-const OWN_ASSETS = ['style.css', 'text.css', 'first-page.css', 'site.js', 'reading.js'];
+const OWN_ASSETS = ['style.css', 'text.css', 'first-page.css', 'site.js', 'search.js', 'reading.js'];
 
 /** The styles and scripts that every page loads, by their paths in the site. */
 export function siteAssets(): Map<string, string> {

@@ -1,5 +1,5 @@
 'use strict';
-/** @import { AsPlainObject, default as MiniSearch, Options, SearchResult } from 'minisearch' */
+/** @import { Find, Result, SearchScripts } from './search.js' */
 
 /** The interactive elements of the pages: the search, and the list of pages. */
 (() => {
@@ -41,14 +41,7 @@
   // Search. The index is loaded at first use. It is a script, because a page that was opened from disk may not fetch
   // data.
 
-  /**
-   * The globals that the two scripts of the search define.
-   * @typedef {object} SearchScripts
-   * @property {typeof MiniSearch} MiniSearch
-   * @property {{ index: AsPlainObject, options: Options, ofLabs?: object[] }} TYPEKV_SEARCH
-   */
-
-  /** @type {Promise<MiniSearch> | undefined} */
+  /** @type {Promise<Find> | undefined} */
   let loading;
   let selected = -1;
 
@@ -66,13 +59,8 @@
   function loadIndex() {
     loading ??= loadScript('minisearch.js')
       .then(() => loadScript('search-index.js'))
-      .then(() => {
-        const loaded = /** @type {typeof window & SearchScripts} */ (window);
-        const { index: data, options, ofLabs = [] } = loaded.TYPEKV_SEARCH;
-        const index = loaded.MiniSearch.loadJS(data, options);
-        index.addAll(ofLabs);
-        return index;
-      });
+      .then(() => loadScript('search.js'))
+      .then(() => /** @type {typeof window & SearchScripts} */ (window).TYPEKV_FIND);
     return loading;
   }
 
@@ -90,7 +78,7 @@
   }
 
   /**
-   * @param {SearchResult} result
+   * @param {Result} result
    * @param {number} position
    */
   function resultItem({ address, page, section, excerpt }, position) {
@@ -118,11 +106,9 @@
   const RESULTS_MAX = 8;
 
   async function search() {
-    const index = await loadIndex();
+    const findResults = await loadIndex();
     const text = input.value.trim();
-    const found = index
-      .search(text, { boostDocument: (_id, _term, stored) => Number(stored?.weight) })
-      .slice(0, RESULTS_MAX);
+    const found = findResults(text, location.pathname.split('/').at(-1) ?? '').slice(0, RESULTS_MAX);
     results.replaceChildren(...found.map(resultItem));
     if (text !== '' && found.length === 0) results.append(noResults(text));
     show(text !== '');

@@ -9,7 +9,7 @@ import { tableOf } from '../containers';
 import type { SearchEntry } from './search-index';
 
 /** A learner who searches for a term wants its lesson, before the places that only use it. */
-const WEIGHTS = { lesson: LESSON_WEIGHT, contract: 1.7, optionalLab: 1.1, other: 1, repetition: 0.4 };
+const WEIGHTS = { lesson: LESSON_WEIGHT, gettingStarted: 1.3, optionalLab: 1.1, other: 1, repetition: 0.4 };
 
 /** Of two parts that match equally well, the earlier one comes first. */
 const LATER_PART_FACTOR = 0.97;
@@ -92,10 +92,10 @@ function boldTerms({ children }: Token): readonly string[] {
 function weightOf(file: string, anchors: readonly string[]): number {
   // The page about the kit has a section for each module, whose comments use the lessons' terms again and again.
   if (file.startsWith('docs/cheatsheets/') || file === 'docs/kit.md') return WEIGHTS.repetition;
+  if (file === 'docs/start.md') return WEIGHTS.gettingStarted;
   const part = PARTS.find((each) => lessonFiles([each]).includes(file));
   if (part === undefined) return WEIGHTS.other;
   if (anchors.includes('hints')) return WEIGHTS.repetition;
   if (part.optional === true) return WEIGHTS.optionalLab;
-  const weight = anchors.includes('the-contract') ? WEIGHTS.contract : WEIGHTS.lesson;
-  return weight * LATER_PART_FACTOR ** PARTS.indexOf(part);
+  return WEIGHTS.lesson * LATER_PART_FACTOR ** PARTS.indexOf(part);
 }

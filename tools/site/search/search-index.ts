@@ -16,6 +16,11 @@ export interface SearchEntry {
   readonly weight: number;
 }
 
+/** What the search shows for each graded test, by the test's id, in the order of the course. */
+export type TestResults = Readonly<
+  Record<string, Pick<SearchEntry, 'address' | 'page' | 'section'> & { readonly excerpt: string }>
+>;
+
 /** The options of the index. The page's script loads the index with the same options. */
 const SEARCH_OPTIONS = {
   fields: ['section', 'page', 'terms', 'text'],
@@ -24,13 +29,13 @@ const SEARCH_OPTIONS = {
 };
 
 /** The index as a script. A page that was opened from disk may run scripts, but not fetch data. */
-export function searchIndexScript(entries: readonly SearchEntry[]): string {
+export function searchIndexScript(entries: readonly SearchEntry[], tests: TestResults): string {
   const index = new MiniSearch<SearchEntry>({
     ...SEARCH_OPTIONS,
     extractField: (entry, field) => fieldOf(entry, field),
   });
   index.addAll(entries);
-  const data = { options: SEARCH_OPTIONS, index: index.toJSON() };
+  const data = { options: SEARCH_OPTIONS, index: index.toJSON(), tests };
   return `window.TYPEKV_SEARCH = ${JSON.stringify(data)};\n`;
 }
 
