@@ -15,6 +15,14 @@ export function printError(line: string): void {
   process.stderr.write(`${fitted(visibleText(line), process.stderr)}\n`);
 }
 
+const printedWarnings = new Set<string>();
+
+/** Prints a warning, unless it has been printed before: a command may read the same file several times. */
+export function warnOnce(message: string): void {
+  if (!printedWarnings.has(message)) printError(`Warning: ${message}`);
+  printedWarnings.add(message);
+}
+
 /** Like `print`, for text that must stay as it is: what a solution prints, or code. */
 export function printUnwrapped(line: string): void {
   process.stdout.write(`${visibleText(line)}\n`);

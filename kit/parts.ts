@@ -18,7 +18,7 @@ export function partsLoadedBy(graded: readonly Pick<Part, 'name'>[]): readonly P
   return PARTS.slice(0, PARTS.findLastIndex((part) => graded.some(({ name }) => name === part.name)) + 1);
 }
 
-/** The file of the page that teaches a part: `docs/lab2aa.md`. It has the part's tasks, contract and hints. */
+/** The file of the page that teaches a part: `docs/lab2aa.md`. It has the part's tasks and hints. */
 export function pageFile({ page }: Pick<Part, 'page'>): string {
   return `docs/${page}.md`;
 }

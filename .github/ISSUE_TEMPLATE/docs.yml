@@ -7,7 +7,7 @@ body:
     attributes:
       label: Where
       description: The file and the heading, or the function in the stub, or the test.
-      placeholder: docs/lab2ab.md#commit
+      placeholder: lab2ab#commit
     validations:
       required: true
   - type: textarea

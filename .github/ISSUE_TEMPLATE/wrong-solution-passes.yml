@@ -50,7 +50,7 @@ body:
     attributes:
       label: Property that it violates
       description: The heading of the part's page that says so, if there is one.
-      placeholder: docs/lab2b.md#durability
+      placeholder: lab1#durability
   - type: input
     id: versions
     attributes:

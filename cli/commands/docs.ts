@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { Command } from 'commander';
@@ -17,7 +17,7 @@ import { openPage, pageUrl } from '#cli/docs/open-page';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always } from '#cli/option-rules';
 import { checkoutOption, instructorOption } from '#cli/options';
-import { print } from '#cli/print';
+import { print, warnOnce } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 
 interface DocsFlags extends Omit<RenderOptions, 'first'> {
@@ -140,9 +140,21 @@ async function checkPages(page: string | undefined, flags: DocsFlags): Promise<E
 }
 
 /** @param address a URL relative to the site: `lab1.html#durability` */
-function show(address: string, { output, open, withoutSolutions }: DocsFlags): ExitCode {
+function show(asked: string, { output, open, withoutSolutions }: DocsFlags): ExitCode {
+  const address = existingAddress(asked, output);
   if (withoutSolutions === true) print('These pages have the stubs, and no solutions.');
   print(`Open this page in a browser:\n${pageUrl(output, address)}`);
   if (open && process.stdout.isTTY) openPage(output, address);
   return EXIT.pass;
+}
+
+/** A stored result or a comment of an earlier release may name a section that is gone. Its page is still of use. */
+function existingAddress(address: string, output: string): string {
+  const [page = '', encoded = ''] = address.split('#');
+  const anchor = decodeURIComponent(encoded);
+  // The playground reads its part and task from the address.
+  if (anchor === '' || page === 'playground.html') return address;
+  if (readFileSync(join(output, page), 'utf8').includes(` id="${anchor.normalize('NFC')}"`)) return address;
+  warnOnce(`the page has no section '${anchor}', so it opens at the top.`);
+  return page;
 }

@@ -2,11 +2,11 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, posix, resolve, sep } from 'node:path';
 
+import { warnOnce } from '#cli/print';
 import type { Course } from '#grader/catalogue/course';
 import { extraTestsOf } from '#grader/catalogue/extra-tests';
-import type { GradedTest } from '#grader/catalogue/graded-test';
 import { pathsOfImport } from '#grader/catalogue/load-extra-tests';
-import { findPageWith } from '#grader/next/lesson-page';
+import { checkSection } from '#grader/next/lesson-page';
 import { UsageError } from '#grader/usage-error';
 import { readUserText } from '#grader/user-text';
 import { loadCompiler } from '#harness/typescript/load-compiler';
@@ -28,19 +28,14 @@ export function withTestFile(base: Course, file: string): Course {
   if (tests.length === 0)
     throw new UsageError(`--file ${file}: it has no tests. Import test from 'typekv/lab', and call it.`);
   for (const test of tests) {
-    const problem = problemOf(test, tests, course);
-    if (problem !== undefined) throw new UsageError(`${test.origin!.place() ?? path}: ${problem}`);
+    const place = (): string => test.origin!.place() ?? path;
+    if (tests.find(({ title }) => title === test.title) !== test)
+      throw new UsageError(`${place()}: an earlier test has the same title. Choose another one.`);
+    const { problem, warning } = checkSection(test, course);
+    if (problem !== undefined) throw new UsageError(`${place()}: the test ${problem}`);
+    if (warning !== undefined) warnOnce(`${place()}: the test ${warning}`);
   }
   return course;
-}
-
-function problemOf(test: GradedTest, all: readonly GradedTest[], course: Course): string | undefined {
-  if (all.find(({ title }) => title === test.title) !== test)
-    return 'an earlier test has the same title. Choose another one.';
-  const part = course.part(test.part)!;
-  return findPageWith(test.docsAnchor, part) === undefined
-    ? `the page of ${part.name} has no section '${test.docsAnchor}'.`
-    : undefined;
 }
 
 /** The path of a file in a project: `labs/lab2b/x.test.ts`. Only its name if it is not in the folder of a part. */

@@ -15,7 +15,7 @@ const run = {
   output: { lines: [{ at: 0, actor: NAME, line: 'up' }], omitted: 0 },
 } as unknown as TestRun;
 
-const next = { test: { id: 'vote/ask', name: NAME }, toOpen: { page: 'lab.md' }, hints: ['Why?'], columns: 80 };
+const next = { test: { id: 'vote/ask', name: NAME }, toOpen: 'lab.md', hints: ['Why?'], columns: 80 };
 
 test.each([
   ['a node in the output of a run', () => printRun(run)],

@@ -27,7 +27,7 @@ export async function openLesson({ docs, toOpen }: NextTest, course: Course, sig
   const address = findPage(docs, filesOfSite(SITE));
   openPage(SITE, address);
   // VS Code would open the site's page as text. Its terminal gets a link to the Markdown: see `pagePaths`.
-  return opened(URL.canParse(toOpen.docs) ? toOpen.docs : pageUrl(SITE, address));
+  return opened(URL.canParse(toOpen) ? toOpen : pageUrl(SITE, address));
 }
 
 export function openReport({ test }: NextTest): string {

@@ -15,8 +15,7 @@ const NEXT: NextTest = {
   test: TEST,
   view: failureView({ title: TEST.name, verdict: 'violation', property: 'scan', message: 'It is not sorted.' }),
   docs: 'docs/lab1.md#scans',
-  page: 'docs/lab1.md',
-  toOpen: { page: 'docs/lab1.md', docs: 'docs/lab1.md#scans' },
+  toOpen: 'docs/lab1.md#scans',
   section: undefined,
   stub: undefined,
   hints: HINTS,
@@ -28,7 +27,9 @@ const NEXT: NextTest = {
 test('a hint names the command for the next one, with the same solution', () => {
   const next = "Next hint: npx typekv next lab1 --test scan-bounds --more --solution '../my code'";
   expect(printHint(NEXT, 2)).toBe(`A scan is sorted  (lab1/scan-bounds)\n\nHint 2 of 3:\n  A list.\n\n${next}\n`);
-  expect(printHint(NEXT, 3)).toContain('Hint 3 of 3:\n  Sort it.\n\nThis is the last hint. Read: docs/lab1.md\n');
+  expect(printHint(NEXT, 3)).toContain(
+    'Hint 3 of 3:\n  Sort it.\n\nThis is the last hint.\nRead: docs/lab1.md#scans\n',
+  );
 });
 
 test('the hints of a test are counted until it fails for another reason', () => {

@@ -5,6 +5,7 @@ import { createColors } from 'picocolors';
 import { SlipCheck } from '#grader/diagnosis/javascript-slips/slip-check';
 import { hintsOfPart } from '#grader/next/hints-of-part';
 import { type NextStep, nextStep } from '#grader/next/next-step';
+import { sectionName } from '#grader/next/page-section';
 import { type Explanation, resultFacts } from '#grader/output/failure-facts';
 import { pagePaths } from '#grader/output/page-path';
 import { printPrinted } from '#grader/output/print-failure';
@@ -27,8 +28,8 @@ import { withSlashes } from '#server/system/paths';
 export interface NextTest extends NextStep {
   readonly test: TestResult;
   readonly view: FailureView;
-  /** How the reader opens `page` and `docs`. See `pagePaths`. */
-  readonly toOpen: { readonly page: string; readonly docs: string };
+  /** How the reader opens `docs`. See `pagePaths`. */
+  readonly toOpen: string;
   /** A command that runs only this test. */
   readonly command: string;
   /** The command that shows the next hint. */
@@ -47,7 +48,10 @@ export function describeTest(
   const part = course.suiteOfTest(test.id)!;
   const folders = Object.values(foldersFor(solution, [part], assumed));
   const step = optional('hints', () => nextStep(test, folders, course, hintsOfPart(part))) ?? withoutHints(test);
-  const view = optional('details', () => failureView(resultFacts(test, course.help, explanation))) ?? plainView(test);
+  const nameOfPage = (docs: string): string => pagePaths(docs, course);
+  const view =
+    optional('details', () => failureView({ ...resultFacts(test, course.help, explanation), nameOfPage })) ??
+    plainView(test);
   // A hint is indented.
   const withheld = (view.withheld ?? []).map((pointer) => pointerLines(pointer, { columns: columns - 2 }).join('\n'));
   return {
@@ -55,8 +59,8 @@ export function describeTest(
     view,
     ...step,
     section: view.withheld === undefined ? step.section : step.section && { ...step.section, hint: undefined },
-    hints: [...visibleTexts(withheld), ...step.hints.map((hint) => pagePaths(hint, course))],
-    toOpen: { page: pagePaths(step.page, course), docs: pagePaths(step.docs, course) },
+    hints: [...visibleTexts(withheld), ...step.hints.map(nameOfPage)],
+    toOpen: nameOfPage(step.docs),
     command: replayCommand({ kind: 'test', testId: test.id }, { course, solution, assumed }),
     moreCommand: hintCommand(test.id, { course, solution, assumed }),
     columns,
@@ -64,7 +68,7 @@ export function describeTest(
 }
 
 function withoutHints({ failure }: TestResult): NextStep {
-  return { docs: failure!.docs, page: failure!.docs.split('#')[0]!, section: undefined, stub: undefined, hints: [] };
+  return { docs: failure!.docs, section: undefined, stub: undefined, hints: [] };
 }
 
 function plainView({ name, verdict, failure }: TestResult): FailureView {
@@ -133,15 +137,26 @@ export function testLines({ actions }: FailureView): string[] {
   return actions.flatMap(({ label, text }) => (label === 'Test' ? `Test: ${text}` : []));
 }
 
-function about({ page, docs, toOpen, section, columns }: NextTest): string[] {
-  if (section === undefined) return [`Read: ${toOpen.docs}`, ''];
-  const { heading, line, hint, beginning } = section;
-  const help = hint === undefined ? beginning : `Hint: ${hint}`;
-  return [
-    `Read: "${heading}", ${toOpen.page === page ? `${page}:${line} (${docs})` : toOpen.docs}`,
-    ...help.split('\n').flatMap((text) => wrap(`  ${text}`, columns)),
-    '',
-  ];
+function about(next: NextTest): string[] {
+  const { section, columns } = next;
+  const help = section?.hint === undefined ? section?.quote : `Hint: ${section.hint}`;
+  return [...readLines(next), ...(help ? indented(help, columns) : []), ''];
+}
+
+/** Names the section to read, and says how to open it. */
+export function readLines({ toOpen, section, columns }: NextTest): string[] {
+  if (section === undefined) return [`Read: ${toOpen}`];
+  const line = `Read: ${sectionName(section)}, ${toOpen}`;
+  return line.length <= columns ? [line] : [...wrap(`Read: ${sectionName(section)}`, columns), `      ${toOpen}`];
+}
+
+/** Indents and wraps each line of a text. The lines of an item begin below its first word. */
+export function indented(text: string, columns: number): string[] {
+  return text.split('\n').flatMap((line) => {
+    const marker = /^ *- /.exec(line)?.[0] ?? '';
+    const [first = '', ...rest] = wrap(`  ${' '.repeat(marker.length)}${line.slice(marker.length)}`, columns);
+    return [`  ${marker}${first.slice(2 + marker.length)}`, ...rest];
+  });
 }
 
 function paragraph(label: string, text: string, columns: number): string[] {

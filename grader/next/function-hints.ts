@@ -1,9 +1,8 @@
 import { printCommentHint } from './comment-hints';
 import type { StubPlace } from './find-stub';
 import type { CommentHint } from './hint-tag';
-import { type PageSection, anchorAbout, findSection } from './page-section';
+import type { PageSection } from './page-section';
 import { stubComment } from './stub-comment';
-import { findTask } from './task-section';
 
 export interface MissingFunction {
   /** The function's name, for example `StandaloneStorage.write`. */
@@ -13,21 +12,20 @@ export interface MissingFunction {
 }
 
 /**
- * Collects the help for a function that the student has yet to write: its doc comment, the task that asks for it, and
- * the section of the lab page that explains it.
+ * Collects the help for a function that the student has yet to write: its doc comment, and the task that asks for it.
  *
  * @param page the page's path, for example `docs/lab1.md`
- * @param text the page's content
  */
-export function functionHints({ name, stub }: MissingFunction, page: string, text: string): readonly string[] {
+export function functionHints(
+  { name, stub }: MissingFunction,
+  task: PageSection | undefined,
+  page: string,
+): readonly string[] {
   const comment = stub && stubComment(stub);
-  const explaining = anchorAbout(text, '', name);
-  const sections = [findTask(text, name), explaining === '' ? undefined : findSection(text, explaining)];
   return [
     ...(comment === undefined ? [] : [`The comment above ${name} says:\n${comment}`]),
-    ...sections
-      .filter((section): section is PageSection => section !== undefined)
-      .map((section) => readIn(page, section)),
+    ...(task === undefined ? [] : [`"${task.heading}" explains the rules for ${name}.\nRead: ${page}#${task.anchor}`]),
+    `Write a first version of ${name}, and run the test. If it fails, you get hints about that failure.`,
   ];
 }
 
@@ -40,8 +38,4 @@ export function ownFunctionHints(
   const isVisible = stub !== undefined && /^@hint\b/m.test(stubComment(stub) ?? '');
   const own = isVisible ? [] : ofComments.filter((hint) => hint.name === name);
   return [...(task?.hints ?? []), ...own.map(printCommentHint)];
-}
-
-function readIn(page: string, { heading, line, beginning }: PageSection): string {
-  return `Read "${heading}", ${page}:${line}. It says:\n${beginning}`;
 }

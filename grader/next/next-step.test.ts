@@ -16,12 +16,12 @@ function stepFor(verdict: string, cause?: Cause): NextStep {
   return nextStep(result, [join(PROJECT_ROOT, 'labs', 'lab1')], EDITION, OF_COMMENTS);
 }
 
-test('an unwritten function gets its comment, its task and its contract, but not the way to write it', () => {
+test('an unwritten function gets its comment and its task, but not the way to write it', () => {
   const { section, hints } = stepFor('crash', { kind: 'stub', folder: 'lab1', name: 'StandaloneStorage.write' });
   expect(section?.hint).toBeUndefined();
   expect(hints[0]).toMatch(/^The comment above StandaloneStorage\.write says:\n/);
-  expect(hints[1]).toMatch(/^Read "Task 1/);
-  expect(hints.slice(2).filter((hint) => !hint.startsWith('Read "'))).toEqual([
+  expect(hints.slice(1)).toEqual([
+    '"Task 1: the storage" explains the rules for StandaloneStorage.write.\nRead: docs/lab1.md#task-1-the-storage',
     expect.stringMatching(/^Write a first version of StandaloneStorage\.write/),
   ]);
 });
@@ -30,6 +30,12 @@ test('a failure gets the hints of the page, and then those of the comments', () 
   const { section, hints } = stepFor('fail');
   expect(section!.hints.length).toBeGreaterThan(0);
   expect(hints).toEqual([...section!.hints, 'One way to write StandaloneStorage.write:\nSECRET']);
+});
+
+test('a stored failure whose heading is gone still leads to its page', () => {
+  const failure = { docs: 'docs/lab1.md#the-contract', rule: 'durability', message: 'any' };
+  const result = { id: 'lab1/acknowledged-survives-crash', verdict: 'violation', failure } as TestResult;
+  expect(nextStep(result, [], EDITION)).toMatchObject({ docs: failure.docs, section: undefined });
 });
 
 describe('an unwritten function of an own lab', () => {
@@ -50,7 +56,7 @@ describe('an unwritten function of an own lab', () => {
   test('gets the task that names it, the hints of that task that have a text, and its @hint', () => {
     expect(stepOf('add')).toMatchObject({
       docs: 'docs/sums.md#tasks',
-      section: { beginning: expect.stringMatching(/^Write .?add/) as string, hint: undefined },
+      section: { quote: expect.stringMatching(/^Write .?add/) as string, hint: undefined },
       hints: ['Use plus.', 'One way to write add:\nCarry the one.'],
     });
   });

@@ -7,8 +7,8 @@ import { topicsOf } from './failure-topics';
 import { type StubPlace, findStub } from './find-stub';
 import { functionHints, ownFunctionHints } from './function-hints';
 import type { CommentHint } from './hint-tag';
-import { sectionsOf, withoutAlgorithms } from './outline';
-import { type PageSection, anchorAbout, findSection } from './page-section';
+import { withoutAlgorithms } from './outline';
+import { type PageSection, findSection } from './page-section';
 import { findOwnTask, findTask } from './task-section';
 
 /** The fields of a test's result by which its hints are selected. */
@@ -20,16 +20,14 @@ export interface FailedResult extends Pick<TestResult, 'id' | 'verdict'> {
 export interface NextStep {
   /** Page and heading: `docs/lab1.md#requests` */
   readonly docs: string;
-  /** The page's path, for example `docs/lab1.md`. */
-  readonly page: string;
   /** `undefined` if the page has no such heading. */
   readonly section: PageSection | undefined;
   /** The stub that the test called. */
   readonly stub: StubPlace | undefined;
   /**
    * The hints, from a guiding question to the algorithm in words, and then those of the doc comments. An unwritten
-   * function has not failed yet, so its hints only quote the contract. In an own lab, they are those that the author
-   * wrote for it.
+   * function has not failed yet, so its hints only lead to its comment and its task. In an own lab, they are those
+   * that the author wrote for it.
    */
   readonly hints: readonly string[];
 }
@@ -45,7 +43,7 @@ export function nextStep(
   allOfComments: readonly CommentHint[] = [],
 ): NextStep {
   const { docs, cause, stack } = failure!;
-  const [page, anchor] = docs.split('#') as [string, string];
+  const [page = '', anchor = ''] = docs.split('#');
   const text = course.hasAlgorithmHints ? course.readPage(page) : withoutAlgorithms(course.readPage(page));
   const ofComments = course.hasAlgorithmHints ? allOfComments : [];
   const stub = findStub(cause, folders);
@@ -56,21 +54,17 @@ export function nextStep(
     const section = findSection(text, anchor, { topics: topicsOf(failure!), isCrash: verdict === 'crash', isOwnLab });
     const { clause, earlierTest } = failure!;
     if (clause !== undefined)
-      return { docs, page, stub, ...aboutClause(clause, course.suiteOfTest(id)?.folder, section, ofComments) };
-    if (earlierTest !== undefined) return { docs, page, section: withoutHints(section), stub, hints: [] };
+      return { docs, stub, ...aboutClause(clause, course.suiteOfTest(id)?.folder, section, ofComments) };
+    if (earlierTest !== undefined) return { docs, section: withoutHints(section), stub, hints: [] };
     const hints = [...(section?.hints ?? []), ...commentHints(ofComments, text, { id, anchor, stack }, course)];
-    return { docs: `${page}#${anchor}`, page, section, stub, hints };
+    return { docs, section, stub, hints };
   }
   const task = (isOwnLab ? findOwnTask : findTask)(text, missing);
-  const section = task ?? withoutHints(findSection(text, anchorAbout(text, anchor, missing)));
+  const section = task ?? withoutHints(findSection(text, anchor));
   const hints = isOwnLab
     ? ownFunctionHints({ name: missing, stub }, task, ofComments)
-    : [
-        ...functionHints({ name: missing, stub }, page, text),
-        `Write a first version of ${missing}, and run the test. If it fails, you get hints about that failure.`,
-      ];
-  const heading = sectionsOf(text).find(({ begin }) => begin + 1 === section?.line);
-  return { docs: `${page}#${heading?.anchor ?? anchor}`, page, section, stub, hints };
+    : functionHints({ name: missing, stub }, task, page);
+  return { docs: `${page}#${section?.anchor ?? anchor}`, section, stub, hints };
 }
 
 /** The question of a broken clause takes the place of the page's. The hints about its function follow. */

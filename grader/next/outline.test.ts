@@ -57,7 +57,7 @@ test("the hints of an own lab's section are its blocks that say Hint, in order",
   expect(findSection(PAGE, 'spread')!.hints).toEqual([]);
 });
 
-test('a failure shows no hint of a section unasked, not even as its beginning', () => {
+test('a failure shows no hint of a section unasked, not even as its quote', () => {
   const section = findSection(PAGE, 'spread', { isOwnLab: true });
-  expect(section).toMatchObject({ beginning: 'Every node learns the value.', hint: undefined });
+  expect(section).toMatchObject({ quote: 'Every node learns the value.', hint: undefined });
 });

@@ -31,6 +31,11 @@ export function sectionsOf(page: string): readonly Section[] {
   return sections;
 }
 
+/** Whether a heading begins a task: `## Task 1: …` in a lesson. The page of an own lab may also have `### Task …`. */
+export function isTaskHeading({ level, text }: Pick<Section, 'level' | 'text'>): boolean {
+  return level === 2 ? /^Task \d/.test(text) : level === 3 && text.startsWith('Task ');
+}
+
 /** The blocks of a section and of the following ones, up to the next heading of the level `level` or above. */
 export function blocksBelow(page: string, section: Section, level = section.level): readonly Block[] {
   const sections = sectionsOf(page);

@@ -6,7 +6,7 @@ import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { docsOf } from '#grader/run/explain/docs-of';
 
-import { anchorAbout, findSection } from './page-section';
+import { findSection, sectionName } from './page-section';
 
 const PAGE = `# A page
 
@@ -38,11 +38,12 @@ Nothing.
 </details>
 `;
 
-test('a section has its heading, its line, its first paragraph, and the first hint about it, without marks', () => {
+test('a section has its heading, its anchor, its first paragraph, and the first hint about it, without marks', () => {
   expect(findSection(PAGE, 'group-commit', { topics: ['group commit'] })).toEqual({
     heading: 'Group commit',
-    line: 3,
-    beginning: 'A round must handle all peers with work.',
+    anchor: 'group-commit',
+    task: undefined,
+    quote: 'A round must handle all peers with work.',
     hint: 'Which one?',
     hints: ['Which one?', 'Nothing.'],
   });
@@ -53,31 +54,48 @@ test('a section may have no hint, and a page may have no such heading', () => {
   expect(findSection(PAGE, 'nowhere')).toBeUndefined();
 });
 
-const PROPERTIES = `## Tasks
+const TASKS = `## Task 1: the storage
 
-Write \`start\`.
+### Durability
 
-## The contract
+A client relies on an answer.
 
-### Starting
+1. The power fails.
 
-\`start\` begins.
+- Every write exists.
+- It is \`synced\`.
 
-### Stopping
+A write is refused if:
 
-\`stop\` ends what \`start\` began.
+- its key is long.
+
+<details class="more">
+
+- You may group writes.
+
+</details>
 
 ## Hints
 
 ### It hangs
-
-Call \`restart\`.
 `;
 
-test('a function is explained by the section of its test if that names it, else by the first one that does', () => {
-  expect(anchorAbout(PROPERTIES, 'stopping', 'start')).toBe('stopping');
-  expect(anchorAbout(PROPERTIES, 'starting', 'Storage.stop')).toBe('stopping');
-  expect(anchorAbout(PROPERTIES, 'starting', 'restart')).toBe('starting');
+test('a section of a task is named with that task', () => {
+  const names = ['durability', 'task-1-the-storage', 'it-hangs'].map((each) => sectionName(findSection(TASKS, each)!));
+  expect(names).toEqual(['"Durability" in Task 1', '"Task 1: the storage"', '"It hangs"']);
+});
+
+test('a section of a lesson is quoted by its open rules, and one of an own lab by its first paragraph', () => {
+  const rules = '- Every write exists.\n- It is synced.\nA write is refused if:\n- its key is long.';
+  expect(findSection(TASKS, 'durability')!.quote).toBe(rules);
+  expect(findSection(TASKS, 'durability', { isOwnLab: true })!.quote).toBe('A client relies on an answer.');
+});
+
+test('a quote ends after a whole rule, and says that it has left out others', () => {
+  const page = TASKS.replace('its key is long', 'its key is long'.repeat(50));
+  expect(findSection(page, 'durability')!.quote).toBe(
+    '- Every write exists.\n- It is synced.\nThe section has more rules.',
+  );
 });
 
 test('the section of every graded test is found, and most have a hint', () => {
@@ -85,7 +103,7 @@ test('the section of every graded test is found, and most have a hint', () => {
     const [page, anchor] = docsOf(test, '', EDITION).split('#');
     return findSection(readFileSync(join(PROJECT_ROOT, page!), 'utf8'), anchor!);
   });
-  expect(sections.filter((section) => section === undefined || /^$|:$/.test(section.beginning))).toEqual([]);
+  expect(sections.filter((section) => section === undefined || /^$|:$/.test(section.quote))).toEqual([]);
   expect(sections.filter((section) => section!.hints.length > 0).length).toBeGreaterThan(sections.length / 2);
 });
 
@@ -127,7 +145,7 @@ test('a hint keeps its steps, the rows of its table and the lines of its code', 
 
 test('a paragraph that announces a list is shown with the list, and one that announces a table names the page', () => {
   const section = (block: string): string | undefined =>
-    findSection(`## Cases\n\nThere are two cases:\n\n${block}\n\nMore.`, 'cases')?.beginning;
+    findSection(`## Cases\n\nThere are two cases:\n\n${block}\n\nMore.`, 'cases')?.quote;
   expect(section('- `one`,\n  the first\n- two')).toBe('There are two cases:\n- one, the first\n- two');
   expect(section('| case |\n| --- |')).toBe('There are two cases: see the page.');
 });

@@ -1,14 +1,15 @@
 import { decodeEntities } from './markdown';
 import { type Block, type Details, plainText } from './markdown-blocks';
-import { type Section, blocksBelow, sectionsOf } from './outline';
+import { type Section, blocksBelow, isTaskHeading, sectionsOf } from './outline';
 
 /** A section of a page, with its first hint. */
 export interface PageSection {
   readonly heading: string;
-  /** The line number of the heading, starting at 1. */
-  readonly line: number;
-  /** The first paragraph below the heading. If it introduces a list, the list follows, one item per line. */
-  readonly beginning: string;
+  readonly anchor: string;
+  /** The task that contains the section: `Task 1`. `undefined` if it is a task itself, or is outside of all tasks. */
+  readonly task: string | undefined;
+  /** The passage that a message quotes, with one line per paragraph or item: see `quoteOf`. */
+  readonly quote: string;
   /** The guiding question, if a group of hints names one of the failure's topics. A failure shows it unasked. */
   readonly hint: string | undefined;
   /**
@@ -53,11 +54,22 @@ export function findSection(
   const hints = ofTopic?.hints ?? ofSection?.hints.slice(1) ?? [];
   return {
     heading: section.text,
-    line: section.begin + 1,
-    beginning: firstParagraph(withoutDetails(section.blocks)),
+    anchor: section.anchor,
+    task: taskAround(section, sections),
+    quote: quoteOf(withoutDetails(section.blocks), isOwnLab),
     hint: ofTopic?.hints[0],
     hints: isOwnLab && !isCrash ? [...hints, ...hintsInSection(page, section)] : hints,
   };
+}
+
+function taskAround(section: Section, sections: readonly Section[]): string | undefined {
+  const main = sections.findLast(({ level, begin }) => level <= 2 && begin <= section.begin);
+  return main === undefined || main === section || !isTaskHeading(main) ? undefined : /^Task \w+/.exec(main.text)![0];
+}
+
+/** How a message names a section: `"Durability" in Task 1`. */
+export function sectionName({ heading, task }: PageSection): string {
+  return task === undefined ? `"${heading}"` : `"${heading}" in ${task}`;
 }
 
 /**
@@ -80,24 +92,6 @@ export function withoutDetails(blocks: readonly Block[]): readonly Block[] {
   return blocks.filter(({ details }) => details.length === 0);
 }
 
-/**
- * Returns the anchor of the section that explains a function. Of the sections below "The contract" that
- * mention the function, it prefers the section `anchor`, and otherwise takes the first. If no section mentions the
- * function, it returns `anchor`.
- *
- * @param name the function's name: `campaign`, or `StandaloneStorage.write`
- */
-export function anchorAbout(page: string, anchor: string, name: string): string {
-  const code = name.split('.').at(-1)!;
-  const sections = sectionsOf(page);
-  const contract = sections.findIndex(({ level, text }) => level === 2 && text === 'The contract');
-  const hints = sections.findIndex(({ level, text }, i) => i > contract && level === 2 && text === 'Hints');
-  const naming = (contract < 0 ? [] : sections.slice(contract, hints < 0 ? undefined : hints))
-    .filter((section) => section.level === 3 && [...section.code, ...codeIn(blocksBelow(page, section))].includes(code))
-    .map((section) => section.anchor);
-  return naming.includes(anchor) ? anchor : (naming[0] ?? anchor);
-}
-
 /** The inline code of some blocks. */
 export function codeIn(blocks: readonly Block[]): readonly string[] {
   return blocks.flatMap(({ code }) => code);
@@ -105,6 +99,20 @@ export function codeIn(blocks: readonly Block[]): readonly string[] {
 
 /** The maximum length of a quoted list, in characters. The user reads longer lists on the page. */
 const LIST_MAX = 700;
+
+/**
+ * A section of a lesson begins with its idea, and then lists its rules with bullets. After a failure the rules help
+ * more, so we quote as many as fit. A section without such a list, or of an own lab, gives its first paragraph.
+ */
+function quoteOf(blocks: readonly Block[], isOwnLab: boolean): string {
+  const isRule = (block: Block | undefined): boolean => block?.kind === 'item' && block.prefix.endsWith('- ');
+  // A list may continue the sentence that introduces it.
+  const rules = blocks.filter((block, i) => isRule(block) || (block.text.endsWith(':') && isRule(blocks[i + 1])));
+  if (isOwnLab || rules.length === 0) return firstParagraph(blocks);
+  const last = rules.findLastIndex((rule, i) => isRule(rule) && plainText(rules.slice(0, i + 1)).length <= LIST_MAX);
+  const quoted = rules.slice(0, Math.max(last, rules.findIndex(isRule)) + 1);
+  return quoted.length === rules.length ? plainText(quoted) : `${plainText(quoted)}\nThe section has more rules.`;
+}
 
 function firstParagraph(blocks: readonly Block[]): string {
   const at = blocks.findIndex(({ kind }) => kind === 'paragraph' || kind === 'item');

@@ -3,7 +3,7 @@ import type { GradedTest } from '#grader/catalogue/graded-test';
 import { testsOf } from '#grader/catalogue/suites';
 
 import type { Block } from './markdown-blocks';
-import { type Section, blocksBelow, sectionsOf } from './outline';
+import { type Section, blocksBelow, isTaskHeading, sectionsOf } from './outline';
 import { codeIn } from './page-section';
 
 /** A task of a page. Its blocks include those of its subsections. */
@@ -12,11 +12,6 @@ export interface TaskSection extends Section {
   readonly opening: readonly Block[];
   /** The index of the line after it. */
   readonly end: number;
-}
-
-/** Whether a heading begins a task: `## Task 1: …` in a lesson. The page of an own lab may also have `### Task …`. */
-export function isTaskHeading({ level, text }: Pick<Section, 'level' | 'text'>): boolean {
-  return level === 2 ? /^Task \d/.test(text) : level === 3 && text.startsWith('Task ');
 }
 
 export function tasksOn(page: string): readonly TaskSection[] {

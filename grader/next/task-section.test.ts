@@ -29,8 +29,8 @@ test.each([
   ['limitOf', 'Task 2: scans', 'Also write limitOf.'],
   ['inTable', 'Task 2: scans', 'In raw-api.ts, write rawScan.'],
   ['rawScan', 'Task 2: scans', 'In raw-api.ts, write rawScan.'],
-])('the stub of %s is explained by "%s"', (stub, heading, beginning) => {
-  expect(findTask(PAGE, stub)).toMatchObject({ heading, beginning, hint: undefined });
+])('the stub of %s is explained by "%s"', (stub, heading, quote) => {
+  expect(findTask(PAGE, stub)).toMatchObject({ heading, quote, hint: undefined });
 });
 
 test('a function that only the rules of a task name has no task', () => {

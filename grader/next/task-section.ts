@@ -16,8 +16,8 @@ export function findTask(page: string, name: string): PageSection | undefined {
   const names = ({ text, code }: Block): boolean => (method === 'constructor' ? text : code).includes(method);
   const task = tasksOn(page).find(({ opening }) => opening.some(names));
   if (task === undefined) return undefined;
-  const beginning = passageAbout(task.opening, names);
-  return { heading: task.text, line: task.begin + 1, beginning, hint: undefined, hints: [] };
+  const quote = passageAbout(task.opening, names);
+  return { heading: task.text, anchor: task.anchor, task: undefined, quote, hint: undefined, hints: [] };
 }
 
 /**
@@ -30,7 +30,7 @@ export function findOwnTask(page: string, name: string): PageSection | undefined
   const naming = sectionsOf(page).filter((section) => [section, ...withoutDetails(section.blocks)].some(names));
   const task = naming.find(({ text }) => text.startsWith('Task')) ?? naming[0];
   if (task === undefined) return undefined;
-  return { ...findSection(page, task.anchor, { isOwnLab: true })!, beginning: passageAbout(task.blocks, names) };
+  return { ...findSection(page, task.anchor, { isOwnLab: true })!, quote: passageAbout(task.blocks, names) };
 }
 
 /** The list item or paragraph of a task that names a function. */

@@ -1,7 +1,7 @@
 /** Goal: a terminal shows the text that the rendered page shows, and code or comments are never its structure. */
 import { hintsIn } from './hint-tag';
 import { detailsOf } from './outline';
-import { anchorAbout, findSection } from './page-section';
+import { findSection } from './page-section';
 import { taskOf } from './task-order';
 import { findOwnTask, findTask } from './task-section';
 
@@ -15,7 +15,7 @@ test.each([
   ['A Promise<void> if a &lt; b, <kbd>Ctrl</kbd>.<!-- Secret. -->', 'A Promise<void> if a < b, Ctrl.'],
 ])('%s is shown as on the page in a section, a task and a hint', (source, text) => {
   const page = `### Task 1: \`run\`\n\n${source}\n\n${hint(source)}\n\n[paper]: https://a.example\n`;
-  const expected = { heading: 'Task 1: run', beginning: text, hints: [text] };
+  const expected = { heading: 'Task 1: run', quote: text, hints: [text] };
   expect(findSection(page, 'task-1-run', { isOwnLab: true })).toMatchObject(expected);
   expect(findOwnTask(page, 'run')).toMatchObject(expected);
 });
@@ -28,16 +28,15 @@ test('the hint of a doc comment keeps its formula, and the numbers and levels of
 
 test('a section begins with its first paragraph, and not with a comment, an image or code', () => {
   const page = '## Safety\n<!-- A note. -->\n\n![](a.png)\n\n```\ncode\n```\n\n> One leader.';
-  expect(findSection(page, 'safety')!.beginning).toBe('One leader.');
+  expect(findSection(page, 'safety')!.quote).toBe('One leader.');
 });
 
-test('a code block has no tasks, no contract and no hints', () => {
-  const example = '### Task 0\n\n`run`, `adds`\n\n## The contract\n\n### Runs\n\n`run`\n\nAbout: [A](#a): x.\n';
+test('a code block has no tasks and no hints', () => {
+  const example = '### Task 0\n\n`run`, `adds`\n\nAbout: [A](#a): x.\n';
   const block = `~~~md\n${example}\n${hint('Code.')}\n~~~`;
   const page = `## A\n\nText.\n\n${block}\n\n### Task 1 ###\n\nWrite \`run\` for \`adds\`.`;
-  expect(findTask(page, 'run')).toMatchObject({ heading: 'Task 1', beginning: 'Write run for adds.' });
+  expect(findTask(page, 'run')).toMatchObject({ heading: 'Task 1', quote: 'Write run for adds.' });
   expect(taskOf(page, 'sums/adds', [])).toBe(0);
-  expect(anchorAbout(page, 'a', 'run')).toBe('a');
   expect(findSection(page, 'a', { topics: ['x'] })!.hints).toEqual([]);
 });
 

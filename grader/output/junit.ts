@@ -1,6 +1,7 @@
 import { whyWithheld } from '#grader/run/gates';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
 import { escapeMarkup } from '#harness/report/story/html/escape';
+import { withDocsCommands } from '#harness/report/what-to-read';
 
 /** The results as JUnit XML: one suite per part, one case per graded test. */
 export function junit(results: GradeResults): string {
@@ -32,7 +33,7 @@ function testCase(test: TestResult): string {
   if (withheldBy !== undefined)
     return `${open}>\n      <system-out>${escapeMarkup(whyWithheld(withheldBy))}</system-out>\n    </testcase>\n`;
   if (failure === undefined) return `${open}/>\n`;
-  const text = `${failure.message}\n${failure.replay}\n${failure.docs}`;
+  const text = `${failure.message}\n${failure.replay}\n${withDocsCommands(failure.docs)}`;
   const element = elementOf(test);
   const attributes = `type="${escapeMarkup(failure.rule)}" message="${escapeMarkup(failure.message.split('\n')[0]!)}"`;
   return `${open}>\n      <${element} ${attributes}>${escapeMarkup(text)}</${element}>\n    </testcase>\n`;

@@ -27,7 +27,15 @@ async function failureOf(run: (world: World) => Promise<void>) {
   const faults = scriptedFaults.map((fault) => reportFault(fault, part.names));
   const failed = { ...failure!, events, faults, illegalOperations: failure!.operations ?? [] };
   const { story } = explainRun({ ...failed, topic: undefined });
-  const rest = { actors: actorsOf(events), testId: 'a/b', history: '', replay: '', references: [], leftOut: 0 };
+  const rest = {
+    actors: actorsOf(events),
+    testId: 'a/b',
+    history: '',
+    replay: '',
+    docs: '',
+    references: '',
+    leftOut: 0,
+  };
   const text = printReport({ ...failed, ...rest, story } as unknown as FailureReport, { width: 120 });
   return { message: failure!.message, story, steps: story.steps.map(({ say }) => say), text };
 }

@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url';
 
 import type { Course } from '#grader/catalogue/course';
 import { IS_INSTALLED, userProject } from '#grader/root';
+import { PAGE_PATH, withDocsCommands } from '#harness/report/what-to-read';
 import { withSlashes } from '#server/system/paths';
 
 import type { TextOutput } from './terminal';
@@ -13,12 +14,9 @@ export interface PageReader {
   readonly linked?: string | undefined;
 }
 
-/** The reader of a file, such as a report, which may be opened on another machine. */
-export const FILE_READER: PageReader = { isInstalled: IS_INSTALLED };
-
 const OUTPUT_READER: PageReader = IS_INSTALLED
   ? { isInstalled: true, linked: linkedPages(userProject(), process.stdout, process.env) }
-  : FILE_READER;
+  : { isInstalled: false };
 
 /**
  * Rewrites page names in a text (`docs/lab1.md#durability`) so that the user can open them. A checkout has these files;
@@ -26,11 +24,11 @@ const OUTPUT_READER: PageReader = IS_INSTALLED
  * terminal. The author of a lab gets the path of its page.
  */
 export function pagePaths(text: string, course: Course, { isInstalled, linked } = OUTPUT_READER): string {
-  return text.replaceAll(/(?<![\w/])docs\/([\w-]+)\.md/g, (path, name: string) => {
+  return text.replaceAll(PAGE_PATH, (path, name: string) => {
     const own = course.partOfPage(path)?.source;
     if (own !== undefined) return withSlashes(relative('.', own.page));
     if (linked !== undefined) return `${linked}/${name}.md`;
-    return isInstalled ? `npx typekv docs ${name}` : path;
+    return isInstalled ? withDocsCommands(path) : path;
   });
 }
 

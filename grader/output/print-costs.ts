@@ -2,6 +2,7 @@ import type { Course } from '#grader/catalogue/course';
 import { printFigure } from '#grader/catalogue/reference-figures';
 import type { CostAdvice, GradeResults } from '#grader/run/results';
 import { wrap } from '#harness/report/text/wrap';
+import { withDocsCommands } from '#harness/report/what-to-read';
 
 import { pagePaths } from './page-path';
 
@@ -21,7 +22,7 @@ export function printCostsOfPart(part: string, costs: CostAdvice, course: Course
 /** The same advice for a file, in paragraphs that are not wrapped. */
 export function listCosts({ parts }: GradeResults): string[] {
   return parts.flatMap(({ part, costs }) =>
-    costs ? [[...describeCosts(part, costs), `Read: ${costs.docs}`].join('\n')] : [],
+    costs ? [[...describeCosts(part, costs), `Read: ${withDocsCommands(costs.docs)}`].join('\n')] : [],
   );
 }
 

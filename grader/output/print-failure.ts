@@ -126,6 +126,7 @@ export function failureFacts(test: TestResult, explanation: Explanation | undefi
       ? { first: hintCommand(id, code, { more: false }), next: hintCommand(id, code) }
       : undefined,
     docs: pagePaths(failure!.docs, course),
+    nameOfPage: (docs) => pagePaths(docs, course),
     repeat: readReplay(ofReport ?? failure!.replay),
     // The pages and the reports of TypeKV's own tests name the debugger, which is enough with full help.
     debug:

@@ -3,7 +3,7 @@ import type * as PageTestsFile from '#grader/catalogue/page-tests';
 import { recordOf } from '#grader/catalogue/properties';
 import { firstHint, offersHints } from '#grader/next/first-hint';
 import { withExcerpt } from '#grader/output/excerpt';
-import { FILE_READER, pagePaths } from '#grader/output/page-path';
+import { pagePaths } from '#grader/output/page-path';
 import { failedClause } from '#grader/run/collect';
 import { docsOf } from '#grader/run/explain/docs-of';
 import { optional } from '#grader/run/explain/omissions';
@@ -57,7 +57,8 @@ export function reportData(
     cause: explained.cause,
     stack: explained.stack,
     references: [explained.subject?.references, test.references].filter(Boolean).join('; '),
-    docs: pagePaths(docsOf(test, property, course, explained.cause), course, FILE_READER),
+    // Only the author's page gets another name here. The report makes a command or a link of any other path.
+    docs: pagePaths(docsOf(test, property, course, explained.cause), course, { isInstalled: false }),
     replay,
     // The debugger can show only simulated stores, and only in the tests that a page can load.
     debug:

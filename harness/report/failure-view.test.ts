@@ -224,7 +224,7 @@ test.each<[string, Partial<FailureFacts>]>([
 ])('a rule of the course is said of its check or its call, with a link to the reason: %s', (subject, facts) => {
   expect(view(facts).notices).toEqual([
     `${subject} a rule of this course: a change of peers sorts the peers by id. ` +
-      'For the reason, read docs/lab3b.md#where-we-differ-from-the-paper',
+      'For the reason, read npx typekv docs lab3b#where-we-differ-from-the-paper',
   ]);
 });
 

@@ -78,7 +78,7 @@ State when the run ended:
   store 1: down
 
 Repeat: npx typekv grade lab1 --test put-is-found --seed 3
-Read:   docs/lab1.md#durability; a paper, section 1
+Read:   npx typekv docs lab1#durability; a paper, section 1
 Hints:  npx typekv next lab1 --test put-is-found --more
 `);
 });

@@ -38,8 +38,8 @@ export function breaksCourseRule(rule: CourseRule): Diagnosis {
 }
 
 /** The end of a sentence about the check or the call that has this rule. */
-export function describeCourseRule(rule: CourseRule): string {
+export function describeCourseRule(rule: CourseRule, nameOfPage: (docs: string) => string): string {
   const [page, requirement] = COURSE_RULES[rule];
-  const reason = `docs/${page}.md#where-we-differ-from-the-paper`;
+  const reason = nameOfPage(`docs/${page}.md#where-we-differ-from-the-paper`);
   return `a rule of this course: ${requirement}. For the reason, read ${reason}`;
 }

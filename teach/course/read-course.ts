@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 
 import { IANAZone } from 'luxon';
 
-import { printError } from '#cli/print';
+import { warnOnce } from '#cli/print';
 import { Course, type HelpSettings } from '#grader/catalogue/course';
 import type { OwnLabSource } from '#grader/catalogue/own-labs';
 import { UsageError } from '#grader/usage-error';
@@ -28,14 +28,6 @@ interface CourseFile {
   readonly labs: readonly OwnLabSource[];
   /** The folder of the course file, where its paths start. */
   readonly folder: string;
-}
-
-/** A command may read the file several times. */
-const printedWarnings = new Set<string>();
-
-function warnOnce(message: string): void {
-  if (!printedWarnings.has(message)) printError(`Warning: ${message}`);
-  printedWarnings.add(message);
 }
 
 /** Prints the warnings about the file. @throws UsageError */

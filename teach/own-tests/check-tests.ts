@@ -1,12 +1,11 @@
+import { warnOnce } from '#cli/print';
 import { type Course, EDITION } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { ExtraTestLoader } from '#grader/catalogue/load-extra-tests';
 import { testsWithEarlyChecks } from '#grader/catalogue/suites';
 import { EXTRA_TESTS_FOLDER } from '#grader/catalogue/tests-of-edition';
-import { findPageWith } from '#grader/next/lesson-page';
-import { pagePaths } from '#grader/output/page-path';
+import { checkSection } from '#grader/next/lesson-page';
 import { UsageError } from '#grader/usage-error';
-import { pageFile } from '#kit/parts';
 
 import { inFile } from './mistake-in-file';
 
@@ -31,6 +30,8 @@ export function checkTests(course: Course, partsFor: (path: string) => readonly 
         other === undefined ? problemOf(test, parts, course) : `has the id of a test in ${other}. Choose another name.`;
       const place = loader.placeOfTest(test) ?? path;
       if (problem !== undefined) throw new UsageError(`${place}: the test ${test.id} ${problem}`);
+      const { warning } = checkSection(test, course);
+      if (warning !== undefined) warnOnce(`${place}: the test ${test.id} ${warning}`);
       fileOfTest.set(test.id, place);
     }
   };
@@ -47,7 +48,5 @@ function problemOf(test: GradedTest, parts: readonly string[], course: Course): 
     return "needs a name of at most 80 lower-case letters, digits and '-', such as 'large-values'.";
   if (testsWithEarlyChecks(part, EDITION).some(({ id }) => id === test.id))
     return 'has the id of a test of TypeKV. Choose another name.';
-  if (findPageWith(test.docsAnchor, part) === undefined)
-    return `names the section '${test.docsAnchor}', but ${pagePaths(pageFile(part), course)} has no such heading.`;
-  return undefined;
+  return checkSection(test, course).problem;
 }

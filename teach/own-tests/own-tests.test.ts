@@ -7,12 +7,13 @@ import { type Course, EDITION } from '#grader/catalogue/course';
 import { suiteOf, testById } from '#grader/catalogue/suites';
 import { InputFiles } from '#grader/result-cache/test-inputs';
 import { PROJECT_ROOT } from '#grader/root';
+import { docsOf } from '#grader/run/explain/docs-of';
 import { replayCommand } from '#grader/run/explain/replay-command';
 import { select } from '#grader/run/plan/plan';
 
 import { courseToCompare, courseToGrade, courseToTry, publicCourse } from './own-tests';
 import { readTestFiles } from './test-files';
-import { SECRET, sampleCourse, testSource, writeCourse } from './testing/sample-course';
+import { SECRET, sampleCourse, sampleLab, testSource, writeCourse } from './testing/sample-course';
 
 let folder: string;
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'typekv-test-'))));
@@ -97,12 +98,28 @@ test.each([
   [testSource('delete'), 'the test lab1/delete has the id of a test of TypeKV.'],
   [testSource('b'), 'b.ts:2: the test lab1/b has the id of a test in a.ts:2.'],
   [testSource('../a'), 'needs a name of at most 80'],
-  [testSource('a', "section: 'Nowhere'"), "names the section 'nowhere', but docs/lab1.md has no such heading."],
   [testSource('a', 'points: 0.5'), 'points must be'],
   [testSource('a', 'seeds: 0'), 'seeds must be'],
   [testSource('a', "faults: ['fire']"), 'a fault must be one of'],
 ])('a mistake in a file is refused by name (%#)', (source, message) => {
   expect(() => courseToGrade({ course: courseWith({ 'a.ts': source }) })).toThrow(message);
+});
+
+test('a test whose section is gone from a page of TypeKV leads to that page, with a warning', () => {
+  const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const course = courseToGrade({ course: courseWith({ 'a.ts': testSource('a', "section: 'The contract'") }) });
+  const warnings = printed.mock.calls.join('');
+  printed.mockRestore();
+  expect(warnings).toMatch(/^Warning: a\.ts:2: the test lab1\/a names the section 'the-contract'/);
+  expect(docsOf(testById('lab1/a', course), 'exception', course)).toBe('docs/lab1.md#lab1-standalonekv');
+});
+
+test("a test of an own lab is refused if the lab's page lacks its section", () => {
+  const lab = sampleLab();
+  const tests = lab['add-one/tests.ts']!.replace('seeds: 1', "section: 'Nowhere'");
+  expect(() => courseToGrade({ course: writeCourse(folder, { ...lab, 'add-one/tests.ts': tests }) })).toThrow(
+    /names the section 'nowhere', but the page of add-one has no such heading/,
+  );
 });
 
 test.each([

@@ -27,9 +27,7 @@ test('untouched stubs: next names the first function to write, with file and lin
   const { status, stdout } = await runTypekv('next');
   expect(status).toBe(EXIT.pointsLost);
   expect(stdout).toMatch(/^Write StandaloneStorage\.constructor in labs\/lab1\/standalone-storage\.ts:\d+\.\n/);
-  expect(stdout).toMatch(
-    /Read: "Task 1: the storage", docs\/lab1\.md:\d+ \(docs\/lab1\.md#task-1-the-storage\)\n {2}In standalone-/,
-  );
+  expect(stdout).toMatch(/Read: "Task 1: the storage", docs\/lab1\.md#task-1-the-storage\n {2}[^]*standalone-storage/);
   expect(stdout).toContain('Run it: npx typekv grade lab1 --test reader-is-a-snapshot\n');
   const more = await runTypekv('next', '--more');
   expect(more.status).toBe(EXIT.pointsLost);

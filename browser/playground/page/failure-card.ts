@@ -7,6 +7,7 @@ import { renderView } from '#harness/report/html/render-view';
 import type { FailureReport } from '#harness/report/report-data';
 import { renderStory } from '#harness/report/story/html/render-story';
 import { quantity } from '#kit/quantity';
+import { siteAddress } from '#harness/report/what-to-read';
 import { visibleText } from '#kit/visible-text';
 
 import type { FailedRun, FailureDetails, FailureHelp, PassedRun } from '../program/interface';
@@ -41,7 +42,8 @@ export function failureCard(
   actions: FailureActions,
 ): HTMLElement {
   const report = details?.report;
-  const view = test.failure && failureView(resultFacts(test, TYPEKV_GRADER.help, report));
+  const view =
+    test.failure && failureView({ ...resultFacts(test, TYPEKV_GRADER.help, report), nameOfPage: siteAddress });
   const card = element(
     'section',
     { class: test.verdict === 'pass' ? 'card passed' : 'card failed', 'aria-label': 'Test' },
@@ -67,7 +69,7 @@ function explanation(
   report: FailureReport | undefined,
   actions: FailureActions,
 ): HTMLElement[] {
-  const notices = view.notices.map((notice) => element('p', {}, notice));
+  const notices = view.notices.map((notice) => element('p', {}, ...withPageLinks(notice)));
 
   const evidence = [picture(view, report, actions), message(failure!.message, actions)];
   // The message of an exception says more than the steps that led to it.
@@ -124,6 +126,12 @@ export function loopCard(place: string, { show }: FailureActions): HTMLElement {
   );
 }
 
+/** Turns the addresses of our pages in a text into links. */
+function withPageLinks(text: string): (string | HTMLElement)[] {
+  const pieces = text.split(/(\w+\.html#[\w-]+)/);
+  return pieces.map((piece, i) => (i % 2 === 0 ? piece : element('a', { href: piece }, 'the lesson')));
+}
+
 /** The story and the clues of a failure. A click on the place of a clue shows that line in the editor. */
 function picture(view: FailureView, report: FailureReport | undefined, actions: FailureActions): HTMLElement {
   const made = element('div');
@@ -139,14 +147,14 @@ function message(text: string, { show }: FailureActions): HTMLElement {
 }
 
 /** Renders the help for a failure: a link to the relevant section of the lab's instructions, and a collapsed hint. */
-function help({ docs, heading, beginning, hint, stub }: FailureHelp, { show }: FailureActions): HTMLElement {
-  const link = element('a', { href: docs.replace(/^docs\//, '').replace('.md', '.html') }, heading);
+function help({ docs, heading, quote, hint, stub }: FailureHelp, { show }: FailureActions): HTMLElement {
+  const link = element('a', { href: siteAddress(docs) }, heading);
   return element(
     'div',
     { class: 'help' },
     stub === undefined ? undefined : element('p', {}, 'Write ', ...linkedText(stub, show)),
     element('p', {}, 'Read: ', link),
-    stub === undefined || beginning === '' ? undefined : element('p', { class: 'beginning' }, beginning),
+    stub === undefined || quote === '' ? undefined : element('p', { class: 'beginning' }, quote),
     hint === undefined
       ? undefined
       : element('details', { class: 'hint' }, element('summary', {}, 'Hint'), element('p', {}, hint)),

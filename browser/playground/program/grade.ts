@@ -1,5 +1,6 @@
 import { EDITION } from '#grader/catalogue/course';
 import { nextStep } from '#grader/next/next-step';
+import { sectionName } from '#grader/next/page-section';
 import { kindOf, reasonsOf } from '#grader/output/failure-reasons';
 import { reportData } from '#grader/output/report-data';
 import { gradeBudget } from '#grader/run/budgets';
@@ -134,8 +135,8 @@ function helpFor(failed: TestResult, { course, solution }: GradedCode): FailureH
   const { docs, section, stub } = nextStep(failed, Object.values(foldersFor(solution, [part], new Set())), EDITION);
   return {
     docs,
-    heading: section?.heading ?? docs,
-    beginning: section?.beginning ?? '',
+    heading: section === undefined ? 'the lesson' : sectionName(section),
+    quote: section?.quote ?? '',
     hint: section?.hint,
     stub: stub && `${stub.name} in ${showPath(stub.file)}:${stub.line}`,
   };

@@ -94,8 +94,8 @@ export interface FailureHelp {
   /** The section to read: `docs/lab1.md#durability`. */
   readonly docs: string;
   readonly heading: string;
-  /** The beginning of the section. */
-  readonly beginning: string;
+  /** The passage of the section about the function to write. */
+  readonly quote: string;
   readonly hint: string | undefined;
   /** The function to write: `StandaloneStorage.write in labs/lab1/standalone-storage.ts:20`. */
   readonly stub: string | undefined;

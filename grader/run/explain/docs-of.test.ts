@@ -22,9 +22,5 @@ test("a run that does too much work links to the section on such code, and not t
 test('a test may name a heading of any page about its folder, and its own page comes first', () => {
   const docs = (docsAnchor: string): string =>
     docsOf(gradedTest('lab2ab', 'a', { ...DEFINITION, docsAnchor }), '', EDITION);
-  expect(['votes', 'properties', 'simulation'].map(docs)).toEqual([
-    'docs/lab2aa.md#votes',
-    'docs/lab2a.md#properties',
-    'docs/lab2ab.md#simulation',
-  ]);
+  expect(['votes', 'simulation'].map(docs)).toEqual(['docs/lab2aa.md#votes', 'docs/lab2ab.md#simulation']);
 });

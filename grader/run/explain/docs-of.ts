@@ -3,7 +3,7 @@ import type { CoursePart } from '#grader/catalogue/course-part';
 import { anchorOf } from '#grader/catalogue/properties';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { findPageWith } from '#grader/next/lesson-page';
-import { anchorOfName } from '#grader/next/slug';
+import { anchorOfName, slug } from '#grader/next/slug';
 import type { Cause } from '#harness/verdict/cause';
 import { PARTS, lessonFiles, pageFile } from '#kit/parts';
 
@@ -26,7 +26,10 @@ export function docsOf(
   const explained = cause?.kind === 'endless loop' ? 'spinning' : property;
   const [page, heading] = anchorOf(explained, suite.page)?.split('#') ?? [];
   if (page !== undefined && fits(page, suite, isExtra)) return `${pageFile({ page })}#${heading}`;
-  return `${findPageWith(docsAnchor, suite) ?? pageFile(suite)}#${docsAnchor.normalize('NFC')}`;
+  const withSection = findPageWith(docsAnchor, suite);
+  // The test may be older than our page. It then leads to the title, like a test that names no section.
+  if (withSection === undefined && isExtra) return `${pageFile(suite)}#${slug(suite.heading)}`;
+  return `${withSection ?? pageFile(suite)}#${docsAnchor.normalize('NFC')}`;
 }
 
 /** Whether a test of `suite` may send a student to the page on which TypeKV explains a property of the same name. */

@@ -12,6 +12,7 @@ import { DATA_ID, type FailureReport, type ReportFault } from '#harness/report/r
 import { jsonForScript, escapeMarkup as text } from '#harness/report/story/html/escape';
 import { inline, sentence } from '#harness/report/story/html/markup';
 import { renderStory } from '#harness/report/story/html/render-story';
+import { siteAddress, withDocsCommands } from '#harness/report/what-to-read';
 import { commandLine } from '#harness/theme/copy-button';
 import { quantity } from '#kit/quantity';
 
@@ -134,11 +135,9 @@ function hintAction({ hint }: FailureReport, { hintCommands, withheld }: ReportV
 
 /** @param docs `docs/lab1.md#requests` */
 function docsLink(docs: string, site: string | undefined): string {
-  if (site === undefined) return text(docs);
-  return (
-    `<a href="${text(site + docs.replace(/^docs\//, '').replace('.md', '.html'))}" ` +
-    `target="_blank">${text(docs)}</a>`
-  );
+  if (site === undefined) return text(withDocsCommands(docs));
+  const address = siteAddress(docs);
+  return `<a href="${text(site + address)}" target="_blank">${text(address)}</a>`;
 }
 
 /** The space-time diagram of all events, and the panels beside it. The script of the page fills them in. */

@@ -10,15 +10,18 @@ export const WIDE =
 /** Matches a line break, except between the code of a syntax error, ` 12 | f(a b)`, and its marks, `    :     ^`. */
 const BREAK_OUTSIDE_EXCERPT = /\n(?! +: [ |]*[\^|`])/;
 
+const DOCS_COMMAND = /npx typekv docs \S+/g;
+
 /**
  * Breaks a long line at spaces into lines of at most `width` characters. They all keep the indentation of the line. A
- * word that is too long is not broken: it may be a path that a reader copies.
+ * word that is too long is not broken: it may be a path that a reader copies. Neither is the command that opens a page.
  */
 export function wrap(line: string, width: number): string[] {
   const indentation = /^ */.exec(line)![0];
   return lines(line, width, Infinity, indentation, (rest) => {
-    const end = rest.lastIndexOf(' ', width);
-    return end > indentation.length ? end : rest.indexOf(' ', indentation.length);
+    const words = rest.replaceAll(DOCS_COMMAND, (command) => command.replaceAll(' ', '_'));
+    const end = words.lastIndexOf(' ', width);
+    return end > indentation.length ? end : words.indexOf(' ', indentation.length);
   });
 }
 

@@ -14,6 +14,8 @@ export interface FailureFacts
   readonly repeat?: Repeat;
   /** The path of the report, if one was written. */
   readonly reportPath?: string | undefined;
+  /** Says how the reader opens a page such as `docs/lab1.md#errors`. Default: by the command `docs`. */
+  readonly nameOfPage?: (docs: string) => string;
 }
 
 /** How the reader can repeat the run. */

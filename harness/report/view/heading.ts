@@ -1,6 +1,7 @@
 /** The title of a failure, and the notices below it. */
 import type { CauseKind, Diagnosis } from '#harness/verdict/cause';
-import { describeCourseRule, isCourseRule } from '#harness/verdict/course-rules';
+import { withDocsCommands } from '#harness/report/what-to-read';
+import { type CourseRule, describeCourseRule, isCourseRule } from '#harness/verdict/course-rules';
 
 import { type FailureFacts, brokenClause, isStub, isSymptomFirst } from './facts';
 
@@ -66,12 +67,13 @@ function settingsNotice({ settings = [] }: FailureFacts): string[] {
  * clause is shown too, because a student cannot find it by debugging.
  */
 function courseRuleNotices(facts: FailureFacts): string[] {
+  const describe = (rule: CourseRule): string => describeCourseRule(rule, facts.nameOfPage ?? withDocsCommands);
   const ofCheck = facts.cause?.kind === 'course rule' ? facts.cause.name : undefined;
-  const notices = isCourseRule(ofCheck) ? [`The failed check is about ${describeCourseRule(ofCheck)}`] : [];
+  const notices = isCourseRule(ofCheck) ? [`The failed check is about ${describe(ofCheck)}`] : [];
   const clause = brokenClause(facts);
   if (isCourseRule(clause?.courseRule) && clause.courseRule !== ofCheck) {
     const call = isSymptomFirst(facts) ? 'A call in this run' : `The call of ${clause.place.function}`;
-    notices.push(`${call} breaks ${describeCourseRule(clause.courseRule)}`);
+    notices.push(`${call} breaks ${describe(clause.courseRule)}`);
   }
   return notices;
 }

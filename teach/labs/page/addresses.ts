@@ -12,8 +12,13 @@ import { realPath } from '#server/system/files';
 import { isBelow, withSlashes } from '#server/system/paths';
 import { MUTANTS_FOLDER } from '#teach/labs/solution-imports';
 
-/** A link without an address becomes plain text. `stub` is the path in the solution of the file that it shows. */
-export type Target = { readonly address?: string; readonly stub?: string } | { readonly problem: string };
+/**
+ * A link without an address becomes plain text. `stub` is the path in the solution of the file that it shows. A link
+ * with a `warning` works, but not as its author meant it.
+ */
+export type Target =
+  | { readonly address?: string; readonly stub?: string; readonly warning?: string }
+  | { readonly problem: string };
 
 export interface LinkedLab {
   readonly source: OwnLabSource;
@@ -55,7 +60,10 @@ function pageTarget(path: string, anchor: string): Target {
   const file = `docs/${path.replace(/^(?:.*\/)?docs\/|^\.\/|\.(?:md|html)$/g, '')}.md`;
   if (!navigationOf('students').some(({ files }) => files.includes(file)))
     return { problem: "it is neither a file of the lab nor a page that students have, such as 'debugging.md'" };
-  return sectionTarget(outputPath(file), pageFor({ kind: 'students', reference: new Set() }, readPage(file)), anchor);
+  const [address, page] = [outputPath(file), pageFor({ kind: 'students', reference: new Set() }, readPage(file))];
+  const target = sectionTarget(address, page, anchor);
+  // Our headings change between releases, and that must not stop a course.
+  return 'problem' in target ? { address, warning: target.problem } : target;
 }
 
 function sectionTarget(address: string, page: string, anchor: string): Target {

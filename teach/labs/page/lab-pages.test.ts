@@ -90,7 +90,7 @@ test.each([
 
 test.each([
   ['one\ntwo [a](#nothing)', 4, 'no such heading. Its headings are: gossip.'],
-  ['| a |\n| - |\n| [a](grading.md#nothing) |', 5, 'no such heading'],
+  ['| a |\n| - |\n| [a](lab.md#nothing) |', 5, 'no such heading'],
   ['[a](instructors.md)', 3, 'nor a page that students have'],
   ['[a](large.png)', 3, 'students do not get this file'],
   ['<p>\n<a href="java&#115;cript:x()">a</a></p>', 4, 'must begin with https://'],
@@ -104,6 +104,17 @@ test.each([
     { file: join(root, 'gossip', 'lab.md'), line, message: expect.stringContaining(words) as string },
   ]);
   expect(() => render(text)).toThrow(`lab.md:${line}: `);
+});
+
+test('a link to a heading that a page of TypeKV lacks leads to that page, with a warning', () => {
+  const course = courseWith('[a](lab1.md#the-contract)');
+  const printed = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const [page] = renderLabPages(course);
+  const warnings = printed.mock.calls.join('');
+  printed.mockRestore();
+  expect(page!.body).toContain('<a href="lab1.html">a</a>');
+  expect(page!.markdown).toContain('[a](lab1.md)');
+  expect(warnings).toMatch(/^Warning: .*lab\.md:3: .*#the-contract.*no such heading/s);
 });
 
 test('a site gets the page once, with a link from each page, the linked stubs, and its text without hints', () => {

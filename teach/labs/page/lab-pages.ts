@@ -1,5 +1,6 @@
 /** Makes the pages of the own labs of a course file: for an edition, for `docs --course`, and for a check. */
 import type { LabPage, PackedLabPage } from '#cli/docs/lab-pages';
+import { warnOnce } from '#cli/print';
 import type { Course } from '#grader/catalogue/course';
 import { extraTestsOf } from '#grader/catalogue/extra-tests';
 import { UsageError } from '#grader/usage-error';
@@ -8,7 +9,7 @@ import { publicCourse } from '#teach/own-tests/own-tests';
 import { readLabFile, shown } from '../lab-folder';
 import type { LinkedLab } from './addresses';
 import { markdownCopy } from './markdown-copy';
-import { type LineProblem, renderPage } from './render-page';
+import { type LineProblem, type RenderedPage, renderPage } from './render-page';
 
 export interface PageProblem extends LineProblem {
   /** The absolute path of `lab.md`. */
@@ -16,7 +17,8 @@ export interface PageProblem extends LineProblem {
 }
 
 /**
- * The broken links and images of a lab's page, its unpaired tags, and whether it is too large.
+ * The broken links and images of a lab's page, its unpaired tags, and whether it is too large. It prints a
+ * warning for each link to a heading that a page of TypeKV lacks.
  *
  * @param course has the source and the data of the lab
  */
@@ -24,13 +26,16 @@ export function pageProblems(name: string, course: Course): readonly PageProblem
   const linked = linkedLab(name, course);
   const { source, lab } = linked;
   const text = readLabFile(source.page);
-  const problemsOf = (page: string): readonly PageProblem[] =>
-    renderPage({ ...linked, lab: { ...lab, page } }, []).problems.map((each) => ({ file: source.page, ...each }));
-  const problems = problemsOf(text);
+  const render = (page: string): RenderedPage => renderPage({ ...linked, lab: { ...lab, page } }, []);
+  const problemsOf = ({ problems }: RenderedPage): readonly PageProblem[] =>
+    problems.map((each) => ({ file: source.page, ...each }));
+  const whole = render(text);
+  for (const { line, message } of whole.warnings) warnOnce(`${shown(source.page)}:${line}: ${message}`);
+  const problems = problemsOf(whole);
   if (problems.length > 0 || text === lab.page) return problems;
   // A link may lead into an answer. The students' page has fewer lines, so look the line up in the file.
   const [lines, ofStudents] = [text.split('\n'), lab.page.split('\n')];
-  return problemsOf(lab.page).map((problem) => ({
+  return problemsOf(render(lab.page)).map((problem) => ({
     ...problem,
     line: lines.indexOf(ofStudents[problem.line - 1]!) + 1 || problem.line,
     message: `without the answers, ${problem.message}`,

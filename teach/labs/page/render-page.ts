@@ -20,6 +20,7 @@ export interface LineProblem {
 export interface RenderedPage {
   readonly page: LabPage;
   readonly problems: readonly LineProblem[];
+  readonly warnings: readonly LineProblem[];
 }
 
 /** The limit for the HTML of a page. An embedded image takes a third more than its file. */
@@ -41,6 +42,7 @@ function labMarkdown(): Markdown {
 class LabPageRenderer {
   private readonly markdown = labMarkdown();
   private readonly problems: LineProblem[] = [];
+  private readonly warnings: LineProblem[] = [];
   private readonly stubs: Record<string, string> = {};
   private readonly headings: { level: number; text: string; anchor: string; words: string }[] = [];
   private readonly html = new RawHtml({
@@ -53,7 +55,7 @@ class LabPageRenderer {
   constructor(private readonly from: LinkedLab) {}
 
   render(tests: readonly GradedTest[]): RenderedPage {
-    const { markdown, headings, problems, stubs } = this;
+    const { markdown, headings, problems, warnings, stubs } = this;
     const { name, title, page } = this.from.lab;
     const tokens = markdown.parse(page, {});
     this.prepare(tokens);
@@ -66,7 +68,8 @@ class LabPageRenderer {
       testsTable(name, tests, { top: headings[0]!.anchor });
     if (Buffer.byteLength(body) > PAGE_MIB_MAX * 2 ** 20)
       problems.push({ line: 1, message: `with its images, the page is larger than ${PAGE_MIB_MAX} MiB. Use fewer.` });
-    return { page: { name, title, body, headings, stubs }, problems: problems.toSorted((a, b) => a.line - b.line) };
+    problems.sort((a, b) => a.line - b.line);
+    return { page: { name, title, body, headings, stubs }, problems, warnings };
   }
 
   private prepare(tokens: readonly Token[]): void {
@@ -132,6 +135,8 @@ class LabPageRenderer {
 
   private use(target: Target, subject: string, line: number): string | undefined {
     if ('problem' in target) return void this.problems.push({ line, message: `${subject}: ${target.problem}.` });
+    if (target.warning !== undefined)
+      this.warnings.push({ line, message: `${subject}: ${target.warning}. It leads to the top instead.` });
     const { name, stubs } = this.from.lab;
     if (target.stub !== undefined) this.stubs[`labs/${name}/${target.stub}`] = stubs[target.stub]!;
     return target.address;
