@@ -24,7 +24,7 @@ async function compactWithoutFollower(group: MeteredGroup): Promise<void> {
   group.compactLeader();
 }
 
-const EXPENSIVE = 'docs/lab2c.md#a-snapshot-is-expensive';
+const SENDING = 'docs/lab2c.md#sending';
 
 export const workloads: readonly Workload[] = defineWorkloads('lab2c', {
   compact: {
@@ -63,7 +63,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab2c', {
   'no-snapshot': {
     function: 'sendSnapshots',
     work: 'a follower that needs only entries which the leader still has',
-    docs: EXPENSIVE,
+    docs: SENDING,
     factors: WITH_COMMIT_MESSAGES,
     run: sending(
       async (group) => {
@@ -76,14 +76,14 @@ export const workloads: readonly Workload[] = defineWorkloads('lab2c', {
   'one-snapshot': {
     function: 'sendSnapshots',
     work: 'a follower that needs discarded entries',
-    docs: EXPENSIVE,
+    docs: SENDING,
     factors: WITH_COMMIT_MESSAGES,
     run: sending(compactWithoutFollower, (group) => group.heartbeats(3).then(() => group.replicate(3))),
   },
   'slow-snapshot': {
     function: 'sendSnapshots',
     work: '10 entries while a snapshot is in flight',
-    docs: EXPENSIVE,
+    docs: SENDING,
     factors: WITH_COMMIT_MESSAGES,
     run: sending(compactWithoutFollower, async (group) => {
       group.isDropped = ({ msgType }) => msgType === MessageType.MsgSnapshot;
@@ -93,7 +93,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab2c', {
   'silent-follower': {
     function: 'sendSnapshots',
     work: '10 heartbeats to a follower that needs a snapshot and does not answer',
-    docs: EXPENSIVE,
+    docs: SENDING,
     factors: WITH_COMMIT_MESSAGES,
     run: sending(compactWithoutFollower, async (group) => {
       group.isolate(3);
