@@ -140,6 +140,17 @@ function expectRequests(node: MemberNode, expected: readonly number[], when: str
  * @param before the number of other unapplied entries that precede the change
  */
 async function afterRestart(context: ScenarioContext, before: number): Promise<void> {
+  const { node, change } = await waitsAfterRestart(context, before);
+  node.settled();
+  timeout(node);
+  expectRequests(node, [2, 3, 4], `Node 1 has applied entry ${change}, which adds node 4`);
+}
+
+/** The first half of `afterRestart`, in which the node applies nothing. `change` is the index of the change. */
+export async function waitsAfterRestart(
+  context: ScenarioContext,
+  before: number,
+): Promise<{ node: MemberNode; change: number }> {
   const { term, index } = firstEntry(context);
   const storage = foundersStorage([1, 2, 3], logStart(context));
   const change = index + before;
@@ -153,12 +164,10 @@ async function afterRestart(context: ScenarioContext, before: number): Promise<v
     term,
     `Node 1 has restarted, and entry ${change}, which adds node 4, is committed and not applied`,
   );
-  node.settled();
-  timeout(node);
-  expectRequests(node, [2, 3, 4], `Node 1 has applied entry ${change}, which adds node 4`);
+  return { node, change };
 }
 
-async function otherEntries(context: ScenarioContext): Promise<void> {
+export async function otherEntries(context: ScenarioContext): Promise<void> {
   const { term, index } = firstEntry(context);
   const node = await MemberNode.found(context, [1, 2, 3]);
   node.receive(term, [makeEntry(term, index, bytesOf('x'))], index);
@@ -168,7 +177,7 @@ async function otherEntries(context: ScenarioContext): Promise<void> {
 }
 
 /** If the nodes waited for this change, there might never be a leader that commits it. */
-async function notCommitted(context: ScenarioContext): Promise<void> {
+export async function notCommitted(context: ScenarioContext): Promise<void> {
   const { term, index } = firstEntry(context);
   const node = await MemberNode.found(context, [1, 2, 3]);
   node.receive(term, [changeEntry(term, index)], index - 1);

@@ -134,7 +134,7 @@ async function withoutLeader(context: ScenarioContext): Promise<void> {
  * A new peer's vote may be needed before it knows the members. It does not campaign, but it must forget a silent leader
  * so that it can vote.
  */
-async function newPeerForgetsLeader(context: ScenarioContext): Promise<void> {
+export async function newPeerForgetsLeader(context: ScenarioContext): Promise<void> {
   const group = await MemberGroup.found(context, { founders: [1], newPeers: [2] });
   const term = logStart(context).term + 2;
   group.step(2, heartbeat({ from: 1, to: 2, term }));

@@ -3,6 +3,7 @@ import type { GradedTest } from '#grader/catalogue/graded-test';
 import { adding } from './adding';
 import { campaignAfterApplying } from './campaign-after-applying';
 import { commitByRemoval } from './commit-by-removal';
+import { guardElections } from './guard-elections';
 import { newMember } from './new-member';
 import { oneAtATime } from './one-at-a-time';
 import { proposing } from './proposing';
@@ -14,6 +15,8 @@ import { timeoutNow } from './timeout-now';
 import { transferPauses } from './transfer-pauses';
 import { transferTargets } from './transfer-targets';
 import { transferring } from './transferring';
+
+export const earlyChecks: readonly GradedTest[] = [guardElections];
 
 export const tests: readonly GradedTest[] = [
   // Membership changes.
