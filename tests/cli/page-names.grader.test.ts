@@ -31,7 +31,9 @@ beforeAll(async () => {
     'add-one/lab.md': `${lab['add-one/lab.md']!}\n[The idea](lab1.md#the-idea)\n`,
     'gone.ts': GONE,
   });
-  warningsOfPack = (await user.run(`${TYPEKV_OF_CHECKOUT} pack --course course/course.yml --out typekv.tgz`)).stderr;
+  const packed = await user.run(`${TYPEKV_OF_CHECKOUT} pack --course course/course.yml --out typekv.tgz`);
+  if (packed.status !== 0) throw new Error(packed.stderr);
+  warningsOfPack = packed.stderr;
   await project.folder('node_modules').folder('typekv').output('tar xzf ../../../typekv.tgz --strip-components=1');
   symlinkSync(join(PROJECT_ROOT, 'node_modules'), join(user.path, 'node_modules'));
   cpSync(join(PROJECT_ROOT, 'labs', 'lab1'), join(project.path, 'labs', 'lab1'), { recursive: true });

@@ -154,7 +154,7 @@ function help({ docs, heading, quote, hint, stub }: FailureHelp, { show }: Failu
     { class: 'help' },
     stub === undefined ? undefined : element('p', {}, 'Write ', ...linkedText(stub, show)),
     element('p', {}, 'Read: ', link),
-    stub === undefined || quote === '' ? undefined : element('p', { class: 'beginning' }, quote),
+    stub === undefined || quote === '' ? undefined : element('p', { class: 'quote' }, quote),
     hint === undefined
       ? undefined
       : element('details', { class: 'hint' }, element('summary', {}, 'Hint'), element('p', {}, hint)),

@@ -4,6 +4,7 @@ import { tabPaths } from '#browser/playground/page/files/solution-paths';
 import type { Tasks } from '#browser/playground/page/tasks/task';
 import { sourcesIn } from '#cli/debug/solution-files';
 import { outputPath } from '#cli/docs/output-path';
+import { hasFigure } from '#cli/docs/page-template';
 import { EDITION } from '#grader/catalogue/course';
 import { testsWithEarlyChecks } from '#grader/catalogue/suites';
 import { PROJECT_ROOT } from '#grader/root';
@@ -17,6 +18,8 @@ let tasks: Tasks['byPart'];
 
 let pages: Library;
 
+const FIGURE_LINK = /<p class="elsewhere"><a href="#[\w-]+">Open the figure in the lesson<\/a><\/p>\n/g;
+
 beforeAll(async () => {
   pages = await readOurPages();
   tasks = taskList(pages, filesInLabs()).byPart;
@@ -26,11 +29,14 @@ test('each task of a lesson is in the playground, with all its text up to the ne
   const inLessons = pages.published
     .filter(({ file }) => PARTS.some(({ page }) => outputPath(file) === `${page}.html`))
     .flatMap(({ file, tokens }) => {
-      const page = pages.markdown.renderer.render(tokens, pages.markdown.options, {});
+      const withoutFigures = tokens.filter(({ type }) => type !== 'container_simulation_open');
+      const page = pages.markdown.renderer.render(withoutFigures, pages.markdown.options, {});
       const sections = page.matchAll(/<(h[23]) id="(task-\d[^"]*)".*?<\/\1>(.*?)(?=<h2 |<\1 )/gs);
       return [...sections].map(([, , anchor, html]) => [`${outputPath(file)}#${anchor}`, html!.trim()] as const);
     });
-  const shown = Object.values(tasks).flatMap((ofPart) => ofPart.map(({ address, html }) => [address, html.trim()]));
+  const shown = Object.values(tasks).flatMap((ofPart) =>
+    ofPart.map(({ address, html }) => [address, html.replaceAll(FIGURE_LINK, '').trim()]),
+  );
   expect(Object.fromEntries(shown)).toEqual(Object.fromEntries(inLessons));
 });
 
@@ -66,6 +72,12 @@ test('the first task begins at the constructor of the storage', () => {
     path: 'lab1/standalone-storage.ts',
     stubs: expect.arrayContaining(['lab1: StandaloneStorage.constructor']) as string[],
   });
+});
+
+test('a task has a link instead of a figure', () => {
+  const texts = Object.values(tasks).flatMap((ofPart) => ofPart.map(({ html }) => html));
+  expect(texts.filter(hasFigure)).toEqual([]);
+  expect(texts.join('')).toMatch(FIGURE_LINK);
 });
 
 test('no task has an open hint or an inline style', () => {

@@ -119,6 +119,13 @@ function codeOf({ tokens }: Section, stubs: readonly Stub[]): Pick<Task, 'path' 
   return { path: (inFiles[0] ?? named[0])?.path, stubs: [...new Set(texts)] };
 }
 
-function render({ tokens }: Section, { markdown }: Pages): string {
-  return markdown.renderer.render([...tokens], markdown.options, {});
+/** A figure needs more room than a task has, and the scripts of its page. So the task only links to it. */
+function render({ tokens, anchor }: Section, { markdown }: Pages): string {
+  const shown = tokens.map((token, i) => {
+    if (token.type !== 'container_simulation_open') return token;
+    const heading = tokens.slice(0, i).findLast(({ type }) => type === 'heading_open');
+    const link = `<a href="#${String(heading?.attrGet('id') ?? anchor)}">Open the figure in the lesson</a>`;
+    return { ...token, type: 'html_block', content: `<p class="elsewhere">${link}</p>\n` } as Token;
+  });
+  return markdown.renderer.render(shown, markdown.options, {});
 }

@@ -159,7 +159,7 @@ function rendered(html: string, page: string): HTMLElement {
   const made = element('div');
   made.innerHTML = html;
   // The id of a heading could equal an id of the playground.
-  for (const heading of made.querySelectorAll(':is(h4, h5, h6)[id]')) heading.removeAttribute('id');
+  for (const heading of made.querySelectorAll(':is(h3, h4, h5, h6)[id]')) heading.removeAttribute('id');
   for (const link of made.querySelectorAll('a')) {
     const href = link.getAttribute('href') ?? '';
     if (href.startsWith('#')) link.href = page + href;

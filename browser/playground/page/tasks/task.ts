@@ -1,6 +1,6 @@
 import type { Files } from '#browser/playground/program/interface';
 
-/** A section `### Task …` of a part's page. */
+/** A section `## Task …` of a part's page. */
 export interface Task {
   /** The number in the heading. */
   readonly number: number;
@@ -21,7 +21,7 @@ export interface Task {
 export interface Tasks {
   /** The tasks in the order of the page, by the name of the part. */
   readonly byPart: Readonly<Record<string, readonly Task[]>>;
-  /** The main sections of each part's lesson, such as its contract and its hints, by the name of the part. */
+  /** The main sections of each part's lesson, such as its problem, its tasks and its hints, by the name of the part. */
   readonly sections: Readonly<Record<string, readonly Pick<Task, 'title' | 'address'>[]>>;
   /** The steps to the first passing test of the course. */
   readonly firstSteps: Pick<Task, 'title' | 'html'>;
