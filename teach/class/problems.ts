@@ -1,7 +1,7 @@
 /** What the instructor must look at. The terminal, the overview and the exit code all follow this one list. */
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { whyWithheld } from '#teach/course/confirmations';
-import { aboutNamesake } from '#teach/course/reasons-to-check';
+import { aboutOtherHandIn } from '#teach/course/reasons-to-check';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
 import { nameWithId } from './describe';
@@ -80,9 +80,9 @@ function reasonForState(row: ProblemRow, state: SubmissionState): string | undef
 }
 
 /** Why the score of a row is withheld; `undefined` if it is not. */
-export function reasonToConfirm(row: ProblemRow, rows: readonly ProblemRow[]): string | undefined {
+function reasonToConfirm(row: ProblemRow, rows: readonly ProblemRow[]): string | undefined {
   if (row.isWithheld !== true) return undefined;
-  return whyWithheld([row.toCheck, aboutNamesake(row, rows)], row.score ?? row.earned!, row.confirmedScore);
+  return whyWithheld([row.toCheck, aboutOtherHandIn(row, rows)], row.score ?? row.earned!, row.confirmedScore);
 }
 
 /** Why a row does not match the roster. That is no problem if all its students have withdrawn. */

@@ -87,7 +87,9 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     if (regrade?.separateNamesakes(submissions) === true) return await regrade.explaining(readClass(paths, options));
     submissions.push(...missing.map((person, i) => missingRow(person, keys[students.length + i]!)));
     const known = submissions.map((submission, i) => {
-      const { people, problem } = gradebook.match?.students[i] ?? { people: [missing[i - students.length]!] };
+      const { people, problem, contestedBy } = gradebook.match?.students[i] ?? {
+        people: [missing[i - students.length]!],
+      };
       const isUnknown = roster === undefined || (people.length === 0 && problem !== undefined);
       const entries = isUnknown
         ? undefined
@@ -97,7 +99,8 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
           }));
       const { byHand, personal } = course?.settings[i] ?? {};
       const members = groups[i]?.members.map(([first]) => first!) ?? [submission];
-      return { ...submission, people: entries, byHand, personal: personal && personalGrades(members, personal) };
+      const grades = personal && personalGrades(members, personal);
+      return { ...submission, people: entries, contestedBy, byHand, personal: grades };
     });
     const courseProblems = course && [...course.problems, ...confirmed.problems, ...undatedProblems(known)];
     return {

@@ -106,6 +106,8 @@ export interface SubmissionOrigin extends Identity {
   readonly rosterProblem?: string;
   /** The key of an earlier row with other files, if only the name connects the two. */
   readonly namesake?: string;
+  /** The `source` of an ambiguous submission that may belong to the same person of the roster. */
+  readonly contestedBy?: string;
   /** The people of the roster who get the grade. Empty if the roster assigns another hand-in to the author. */
   readonly people?: readonly RosterEntry[];
   /** What decided the attempt and the commit. Only with a course file. */

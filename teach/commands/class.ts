@@ -242,7 +242,7 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
     dropped: assignment?.dropped.map(({ id }) => id),
   };
   const graded = withScores(await grade(toGrade, grading, flags), toGrade, assignment, course);
-  const results = withConfirmations(regrade.merged(graded), found.confirmed, regrade.storedRows);
+  const results = withConfirmations(regrade.merged(graded), found, regrade.storedRows);
 
   const changes = regrade.changes(results);
   const logLines = changeLines(regrade.history(results), { time: new Date(), user: userName() });

@@ -11,6 +11,7 @@ import { unzipSync } from 'fflate';
 
 import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
+import { removeFolder } from '#server/system/files';
 import { ClassFolder } from '#teach/class/class-folder';
 import { openQueue } from '#teach/class/open-queue';
 import type { ClassResults } from '#teach/class/results';
@@ -279,9 +280,53 @@ test('the printed key counts in the term, even if a namesake has it in another a
   expect(sample.term().exitCode).toBe(0);
 });
 
+const ROSTER = 'Student,ID,SIS User ID,SIS Login ID,Section\nada,101,,,A\nbob,102,,,A';
+
+describe('a score that an ambiguous hand-in may replace', () => {
+  const WITH_ROSTER = `${COURSE} --roster ../roster.csv`;
+  const BOTH = `../canvas ../mail/ada ${WITH_ROSTER}`;
+  beforeEach(() => {
+    onCanvas('ada', 101, solution('kv', 'lab1/put'));
+    onCanvas('bob', 102, solution('kv'));
+    sample.write({ ...solution('mail/ada'), 'roster.csv': ROSTER });
+    course('undated: on-time');
+  });
+
+  test('is withheld by class and term, until the roster says which hand-in counts', async () => {
+    const { exitCode, output } = await grade(BOTH);
+    expect([exitCode, imported()]).toEqual([1, ['102 20']]);
+    sample.term(`${TERM} --roster ../roster.csv`);
+    expect(imported('term/import/a/import-canvas.csv')).toEqual(['102 20']);
+
+    const [, path] = /"hand-in" to the roster, with (\S+)/.exec(output)!;
+    sample.write({ 'roster.csv': ROSTER.replace('Section', 'Section,hand-in').replace(',A', `,A,${path}`) });
+    expect([(await grade(BOTH)).exitCode, imported().sort()]).toEqual([0, ['101 20', '102 20']]);
+  });
+
+  test('stays withheld while both rows are kept, and is imported once the ambiguous one is removed', async () => {
+    await grade(BOTH);
+    await grade(`../canvas/bob_102_9102_kv.zip ${WITH_ROSTER}`);
+    expect(imported()).toEqual(['102 20']);
+    expect([(await grade(`--remove ada ${WITH_ROSTER}`)).exitCode, imported().length]).toEqual([0, 2]);
+  });
+
+  test('is imported if it is confirmed', async () => {
+    course(`undated: on-time\n    ${entryIn((await grade(BOTH)).output)}`);
+    expect([(await grade(BOTH)).listed, imported().length]).toEqual([['ada'], 2]);
+  });
+});
+
+test('a member of a group who is not on the roster is listed, but the others get their score', async () => {
+  course('undated: on-time');
+  await sample.gradeUploads('a', [{ by: 'ada+eve' }]);
+  sample.write({ 'roster.csv': ROSTER });
+  removeFolder(join(sample.path, 'grades'));
+  const { exitCode, output } = await grade(`../a ${COURSE} --roster ../roster.csv`);
+  expect([exitCode, imported(), output]).toEqual([1, ['101 20'], expect.stringContaining('Not on the roster')]);
+});
+
 describe('if only a name connects other files with a stored row', () => {
   const code = (key: string): string => sample.text(`grades/submissions/${key}/labs/lab1/raw-api.ts`);
-  const ROSTER = 'Student,ID,SIS User ID,SIS Login ID,Section\nada,101,,,A\nbob,102,,,A';
   beforeEach(() => {
     onCanvas('ada', 101, solution('kv', 'lab1/put'));
     onCanvas('bob', 102, solution('kv'));

@@ -7,10 +7,11 @@ import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import { needsScore } from '#teach/class/personal-grades';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
+import type { FoundClass } from '#teach/class/submission';
 
 import type { Assignment, Confirmation } from './course';
 import { SCORE } from './read-hand-points';
-import { aboutNamesake } from './reasons-to-check';
+import { aboutOtherHandIn } from './reasons-to-check';
 
 /** Reads the value of `--confirm`: `ada=0,bob=16`. @throws UsageError */
 export function parseConfirmations(option = ''): Confirmation[] {
@@ -31,21 +32,22 @@ export function gradeToImport(row: SubmissionResult, { possibleScore }: ClassRes
 /**
  * Marks the rows with a doubtful score that is not confirmed. It also covers the rows that a regrade keeps.
  *
- * @param confirmed the confirmed scores, by key
+ * @param found has all rows. Another row can contest a kept one, or stop doing so
  * @param stored the rows before this run. Without a course file, they keep a confirmation while their files stay
  */
 export function withConfirmations(
   results: ClassResults,
-  confirmed: ReadonlyMap<string, readonly number[]> = new Map(),
+  found: FoundClass,
   stored: readonly SubmissionResult[] = [],
 ): ClassResults {
   const remembered = results.possibleScore === undefined ? stored : [];
-  const submissions = results.submissions.map(({ confirmedScore: _score, isWithheld: _mark, ...row }) => {
+  const submissions = results.submissions.map(({ confirmedScore: _score, isWithheld: _mark, ...result }) => {
+    const row = { ...result, contestedBy: found.submissions.find(({ key }) => key === result.key)?.contestedBy };
     const grade = gradeToImport(row, results);
-    const doubt = row.toCheck ?? aboutNamesake(row, results.submissions);
+    const doubt = row.toCheck ?? aboutOtherHandIn(row, results.submissions);
     if (grade === undefined || doubt === undefined || !needsScore(row) || row.people?.length === 0) return row;
     const earlier = remembered.find(({ key, filesHash }) => key === row.key && filesHash === row.filesHash);
-    const scores = confirmed.get(row.key) ?? [earlier?.confirmedScore];
+    const scores = found.confirmed?.get(row.key) ?? [earlier?.confirmedScore];
     if (scores.includes(grade)) return { ...row, confirmedScore: grade };
     return { ...row, confirmedScore: scores.at(-1), isWithheld: true as const };
   });

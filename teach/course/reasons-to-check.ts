@@ -32,7 +32,8 @@ export function reasonsToCheck(row: SubmissionResult, work?: ScoredWork): string
 }
 
 /** A hand-in with only the name of a stored row gets a row of its own. Both are doubtful while both exist. */
-export function aboutNamesake(row: SubmissionOrigin, rows: readonly SubmissionOrigin[]): string | undefined {
+export function aboutOtherHandIn(row: SubmissionOrigin, rows: readonly SubmissionOrigin[]): string | undefined {
+  if (row.contestedBy !== undefined) return `The hand-in ${row.contestedBy} may replace it. Settle that one first.`;
   const later = rows.find(({ namesake }) => namesake === row.key) ?? row;
   const earlier = rows.find(({ key }) => key === later.namesake);
   if (earlier === undefined || earlier.key === later.key) return undefined;

@@ -15,6 +15,8 @@ export interface StudentMatch {
   /** Those of the people who get it only because the roster has them in the group of an author. */
   readonly partners?: readonly Person[];
   readonly notes: readonly string[];
+  /** The path of an ambiguous hand-in that may belong to one of the people, and so may replace this one. */
+  readonly contestedBy?: string;
   /**
    * Why the instructor is needed. An `ambiguous` hand-in must get no grade. An `unmatched` one can be graded, but its
    * author, or a member of its group, is not on the roster.
@@ -48,6 +50,7 @@ export function matchRoster(roster: Roster, students: readonly Student[]): Roste
   const partners = students.map((student, i) => partnersOf(student, authors[i]!, open));
   const found = authors.map((each, i) => [...each, ...partners[i]!]);
   const owners = found.map((all) => [...new Set(all.flatMap(({ people, doubt }) => (doubt ? [] : people)))]);
+  const candidates = found.map((all) => all.flatMap(({ people, doubt }) => (doubt ? people : [])));
   const matches = students.map((student, i): StudentMatch => {
     const notes = found[i]!.flatMap(({ note }) => note ?? []);
     const sourcesOf = (person: Person): string[] =>
@@ -66,7 +69,9 @@ export function matchRoster(roster: Roster, students: readonly Student[]): Roste
       : `To decide, add a column "hand-in" to the roster, with ${sourceOf(student)} in the author's row.`;
     if (doubts.length > 0)
       return { people: [], notes, problem: { state: 'ambiguous', reason: [...new Set(doubts), remedy].join(' ') } };
-    const match = { people: owners[i]!, partners: partners[i]!.flatMap(({ people }) => people), notes };
+    const rival = students.find((_, j) => candidates[j]!.some((person) => owners[i]!.includes(person)));
+    const contestedBy = rival && sourceOf(rival);
+    const match = { people: owners[i]!, partners: partners[i]!.flatMap(({ people }) => people), notes, contestedBy };
     if (absent.length === 0) return match;
     return { ...match, problem: { state: 'unmatched', reason: [...absent, remedy].join(' ') } };
   });

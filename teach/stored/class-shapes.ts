@@ -128,6 +128,7 @@ const origin: Record<keyof Results.SubmissionOrigin, Check> = {
   members,
   isGroup: mark,
   rosterProblem: maybeText,
+  contestedBy: maybeText,
   namesake: maybeText,
   isUntouched: mark,
   repository,

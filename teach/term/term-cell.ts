@@ -4,7 +4,7 @@ import { nameWithId } from '#teach/class/describe';
 import { whyWithheld } from '#teach/course/confirmations';
 import type { RowSettings } from '#teach/course/counting-work';
 import type { Assignment, PersonalSettings } from '#teach/course/course';
-import { aboutNamesake, reasonsToCheck } from '#teach/course/reasons-to-check';
+import { aboutOtherHandIn, reasonsToCheck } from '#teach/course/reasons-to-check';
 import { timeText } from '#teach/course/times';
 import { type WorkScore, droppedNotes, excuseNote, handNote, withHandPoints } from '#teach/course/work-score';
 import { predatesConfirmations } from '#teach/stored/convert-class';
@@ -74,7 +74,7 @@ function scoredRecord(sheet: Sheet, entry: SheetEntry, left: Range): CellRecord 
   const { folder, row } = reading!;
   const reasons = [
     reasonsToCheck(row, { ...work, assignment }),
-    aboutNamesake(row, folder.results.submissions),
+    aboutOtherHandIn(row, folder.results.submissions),
     aboutGrading(reading!, sheet.usual),
     work.provisional,
   ];

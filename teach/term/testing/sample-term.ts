@@ -79,7 +79,7 @@ export class SampleTerm extends SampleFolder {
       checkTypes: async () => new Map(),
       finished() {},
     });
-    const results = withConfirmations(withScores(graded, found, assignment, EDITION), found.confirmed);
+    const results = withConfirmations(withScores(graded, found, assignment, EDITION), found);
     folder.writeClass(results);
     writeGradebook({ lines: [], exitCode: 0 }, found, results, folder.path);
     return results;
