@@ -311,3 +311,20 @@ test('a solution sees the variable DEBUG, and no other', async () => {
   workers.close();
   expect(message).toBeUndefined();
 });
+
+// With --assume, a solution holds functions of the reference, and its output reaches the student.
+test('a solution cannot read the source of a function', async () => {
+  const statements = `
+    function hidden() { return ['${'x'.repeat(120)}', 'SECRET', 0]; }
+    class Hidden { static run() { return 'SECRET'; } }
+    const ways = [String, (f) => f + '', (f) => run.toString.call(f), (f) => [f].join(), (f) => f.toLocaleString()];
+    ways.push((f) => format('%s %o', f, f), inspect, (f) => assert.equal(f, 1), (f) => assert.fail(f));
+    // V8 quotes the first 111 characters of a function in its own errors, and we cannot change that.
+    const texts = [...[hidden, Hidden].flatMap((f) => ways.map((way) => () => way(f))), () => structuredClone(hidden)];
+    const shown = texts.map((read) => { try { return read(); } catch (error) { return error.stack; } });
+    assert.deepEqual(shown.flatMap((text, i) => (text.includes('SECRET') ? i : [])), []);
+    assert.equal(String(hidden), 'function hidden() { [native code] }');
+    hidden.toString = () => 'own';
+    assert.equal(String(hidden), 'own');`;
+  expect(await grade(running(statements, "import { format, inspect } from 'node:util';"))).toBeUndefined();
+});

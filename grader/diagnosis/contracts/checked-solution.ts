@@ -7,6 +7,7 @@ import { type Place, clauseText } from '#harness/report/story/clue';
 import { type RunOptions, runScenario } from '#harness/scenario/run-scenario';
 import type { CodeSource, CodeWatcher } from '#harness/simulation/code-source';
 import type { TraceEvent } from '#harness/trace/trace';
+import { functionSource } from '#harness/workers/function-source';
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { type CompileOptions, type CompiledModule, compileModule, wrapModule } from '#harness/workers/loader/compile';
 import { toJavaScript } from '#harness/workers/loader/javascript';
@@ -18,7 +19,7 @@ import { CalledFunctions } from './called-functions';
 import { CONTRACTS } from './catalogue';
 import { OTHER_FUNCTIONS } from './contract';
 import { HOOKS, type Hooks, type InstrumentOptions, instrument } from './instrument';
-import { type AnyContract, type EndsAt, Monitor, textOfFunction } from './monitor';
+import { type AnyContract, type EndsAt, Monitor } from './monitor';
 import { rejectedFunctions } from './rejected-functions';
 import type { SolutionCall } from './solution-calls';
 
@@ -138,7 +139,7 @@ export class CheckedSolution {
         ...placeAt(namedFunctions(code).find((each) => each.name === own)?.start),
         function: own,
       });
-      const text = textOfFunction(written);
+      const text = functionSource(written);
       const checked = { name, contract: contract as AnyContract, place, text, watcher: this.watcher };
       const wrapper = this.monitor.checked(checked, original as never);
       wrappers.add(wrapper);
@@ -181,7 +182,8 @@ function wrapExports(module: { exports: Members }, contracts: Members, wrap: Wra
   for (const name of Object.keys(OTHER_FUNCTIONS in contracts ? module.exports : contracts)) {
     const exported = module.exports[name];
     if (typeof exported !== 'function') continue;
-    const contract = contracts[name] ?? (/^class\b/.test(String(exported)) ? undefined : contracts[OTHER_FUNCTIONS]);
+    const isClass = /^class\b/.test(functionSource(exported));
+    const contract = contracts[name] ?? (isClass ? undefined : contracts[OTHER_FUNCTIONS]);
     const wrapped =
       typeof contract === 'object'
         ? wrapClass(name, exported as Class, contract as Members, wrap)

@@ -13,6 +13,7 @@ import type { CodeWatcher } from '#harness/simulation/code-source';
 import { milestones } from '#harness/simulation/milestones';
 import type { Overlooked } from '#harness/verdict/detail';
 import { shorten } from '#harness/verdict/verdict';
+import { functionSource } from '#harness/workers/function-source';
 import { TypeKVError } from '#kit/errors';
 
 import type { Call, Clause, Effect, Ending, Values } from './contract';
@@ -47,11 +48,6 @@ export interface CheckedFunction {
   readonly text?: string;
   /** Is told each time that a clause of this function becomes the marked one. */
   readonly watcher?: Pick<CodeWatcher, 'brokeClause'> | undefined;
-}
-
-/** A class can have a static method `toString`, which is code of the solution. */
-export function textOfFunction(target: unknown): string {
-  return Function.prototype.toString.call(target);
 }
 
 interface Watch {
@@ -343,7 +339,7 @@ class CheckedCall extends WatchedEnding implements Call {
       later.given(this.describe);
       contract(later);
     };
-    const checked = { ...this.checked, contract: withGiven, text: textOfFunction(original) };
+    const checked = { ...this.checked, contract: withGiven, text: functionSource(original) };
     Reflect.set(result, name, this.monitor.checked(checked, original as AnyFunction));
   }
 
