@@ -3,18 +3,18 @@ import { basename, dirname, join } from 'node:path';
 
 import { asJson, gradescope } from '#grader/output/write-results';
 import type { GradeResults } from '#grader/run/results';
-import { type Check, fields, optional, table, text } from '#grader/shapes';
+import { type Check, fields, optional } from '#grader/shapes';
 import { assert } from '#kit/assert';
 import { visibleTexts } from '#kit/visible-text';
-import { removeFolder, removeIfEmpty, removeIfExists, replaceFile, writeFiles } from '#server/system/files';
+import { removeFolder, removeIfEmpty, removeIfExists, replaceFile, syncFolder, writeFiles } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
 import { makeFolder } from '#server/system/make-folder';
 import { CLASS_TIMES, FINISHED_GRADE, ROW_KEY, type StoredResults, WRITTEN_FILES } from '#teach/stored/class-shapes';
 import { unlistedFiles } from '#teach/stored/convert-class';
 import { type FolderUse, refuseForeignFolder } from '#teach/stored/folder-lock';
-import { DamagedFile, readStoredJson, writeWhole } from '#teach/stored/stored-files';
+import { FileHashes, moveAside } from '#teach/stored/own-files';
+import { DamagedFile, readCachedJson, readStoredJson, writeWhole } from '#teach/stored/stored-files';
 
-import { fileHash, isOwnFile, moveAside, removeFiles, syncFoldersOf } from './own-files';
 import { CLASS_FILE, FINISHED, readClassFile, recordPath } from './read-results';
 import type { ClassTimes, SubmissionResult, SubmissionTimes } from './results';
 import type { SubmissionHead } from './submission-result';
@@ -64,7 +64,6 @@ const VIEWS = [
   ...['index.html', 'similar.html', 'class.csv', 'import-blackboard.csv'],
   ...['canvas', 'moodle', 'brightspace'].flatMap((platform) => [`import-${platform}.csv`, `feedback-${platform}.zip`]),
 ];
-const HASHES = '_hashes';
 const TIMES_FILE = 'times.json';
 
 export const CLASS_USE: FolderUse = { command: 'class', marker: FINISHED };
@@ -74,12 +73,14 @@ export const WITHOUT_RECORD = 'delete it and grade the whole class again';
 /** The output folder of `npx typekv class`. New results are staged, and only `writeClass` replaces earlier ones. */
 export class ClassFolder {
   private readonly staged = new Map<string, StagedSubmission>();
+  private readonly own: FileHashes;
   private times: ClassTimes | undefined;
 
   /** @throws UsageError if the folder contains other files, which ours could overwrite */
   constructor(readonly path: string) {
     refuseForeignFolder(path, CLASS_USE);
     makeFolder(join(path, FINISHED));
+    this.own = new FileHashes(path, recordPath(path, '_hashes'));
   }
 
   /** @throws DamagedFile if `writeClass` would meet one */
@@ -128,12 +129,7 @@ export class ClassFolder {
 
   /** The record is only a cache: if it is damaged, the submission is graded again. */
   private readCache<Content>(name: string, check: Check): Content | undefined {
-    try {
-      return readRecord(this.path, name, check);
-    } catch (error) {
-      if (error instanceof DamagedFile) return undefined;
-      throw error;
-    }
+    return readCachedJson(recordPath(this.path, name), check);
   }
 
   /**
@@ -199,7 +195,7 @@ export class ClassFolder {
     const file = join(this.path, CLASS_FILE);
     const earlier = readClassFile(file)?.submissions ?? [];
     const replaced = [...earlier.filter(({ key }) => !rows.has(key)), ...staged.submissions];
-    this.release(this.ownPaths([...replaced, ...rows.values()], replaced));
+    this.own.release(this.ownPaths([...replaced, ...rows.values()], replaced));
     for (const name of VIEWS) removeIfExists(join(this.path, name));
     makeFolder(join(this.path, 'submissions'));
     for (const before of earlier) {
@@ -220,19 +216,9 @@ export class ClassFolder {
     writeWhole(join(this.path, TIMES_FILE), asJson({ ...times, submissions }));
   }
 
-  /** Records the hashes of our files when the views are written. A file that this run has kept keeps its hash. */
+  /** Call it when the views are written. */
   recordFiles({ submissions }: StoredResults): void {
-    const hashes = this.readCache<Record<string, string>>(HASHES, table(text)) ?? {};
-    const withHash = (path: string): string[] => [path, hashes[path] ?? fileHash(join(this.path, path))];
-    this.writeRecord(HASHES, Object.fromEntries(this.ownPaths(submissions, submissions).map(withHash)) as object);
-  }
-
-  /** Before we write or remove these paths, moves the staff's files aside, and forgets the hashes. */
-  private release(paths: readonly string[]): void {
-    const hashes = this.readCache<Record<string, string>>(HASHES, table(text)) ?? {};
-    for (const path of paths) if (!isOwnFile(this.path, path, hashes[path])) moveAside(join(this.path, path));
-    for (const path of paths) delete hashes[path];
-    this.writeRecord(HASHES, hashes);
+    this.own.record(this.ownPaths(submissions, submissions));
   }
 
   private ownPaths(withPage: readonly { key: string }[], withFiles: readonly { key: string }[]): string[] {
@@ -277,6 +263,26 @@ export class ClassFolder {
   private stagingFolder(key: string): string {
     return join(this.path, FINISHED, STAGED, key);
   }
+}
+
+/** Removes files of a folder, and then the folders that this leaves empty. */
+function removeFiles(home: string, names: readonly string[]): void {
+  for (const name of names) {
+    removeIfExists(join(home, name));
+    for (let folder = dirname(name); isGone(join(home, folder)) && folder !== '.';) folder = dirname(folder);
+  }
+}
+
+/** An interrupted run may have removed a folder, but not yet its parent. */
+function isGone(folder: string): boolean {
+  return !existsSync(folder) || removeIfEmpty(folder);
+}
+
+/** Makes the paths of new files durable: syncs the folders that lead to them, from the parent of `home` on. */
+function syncFoldersOf(home: string, names: readonly string[]): void {
+  const foldersAbove = (name: string): string[] =>
+    name === '.' ? ['..'] : [dirname(name), ...foldersAbove(dirname(name))];
+  for (const folder of new Set(names.flatMap(foldersAbove))) syncFolder(join(home, folder));
 }
 
 function toCache(head: SubmissionHead, inputs: string, { result, times }: FinishedSubmission): CachedGrade {

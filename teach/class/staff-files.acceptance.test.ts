@@ -15,10 +15,11 @@ function write(folder: string, files: object): void {
   writeFiles(folder, new Map(Object.entries(files) as [string, string][]));
 }
 
-function grade(home: string, submissions: string): void {
+function grade(home: string, submissions: string): string {
   write(home, { command: `class ${submissions} --parts lab1 --out grades` });
   const [hook, program] = ['harness/typescript/register.js', 'teach/class/testing/stopped-class.ts'];
-  execFileSync(process.execPath, ['-r', join(PROJECT_ROOT, hook), join(PROJECT_ROOT, program), 'never', home]);
+  const words = ['-r', join(PROJECT_ROOT, hook), join(PROJECT_ROOT, program), 'never', home];
+  return execFileSync(process.execPath, words, { encoding: 'utf8' });
 }
 
 /** The files that were moved aside, with their texts. */
@@ -80,7 +81,8 @@ test('a file of ours that the staff has edited is moved aside, even if other run
     `${readFileSync(join(home, 'grades', name), 'utf8')}\n// See me.`,
   ]);
   write(join(home, 'grades'), Object.fromEntries(edited));
-  grade(home, 'in/eva');
+  const output = grade(home, 'in/eva');
+  for (const name of VIEWS) expect(output).toContain(join('grades', `${name}.yours`));
   expect(Object.keys(yours(home)).sort()).toEqual(VIEWS.map((name) => `${name}.yours`).sort());
   // The copy has other paths, so only the name connects Ada's new files with her row.
   grade(home, `${REGRADE},ada`);

@@ -15,6 +15,7 @@ import { copyFiles, removeFolder } from '#server/system/files';
 import { withSlashes } from '#server/system/paths';
 import { type PreparedSheet, convertSheet } from '#teach/stored/prepared-sheet';
 import type { FolderUse } from '#teach/stored/folder-lock';
+import { FileHashes } from '#teach/stored/own-files';
 import { type Check, count, fields, flag, list, number, oneOf, optional, text } from '#grader/shapes';
 import { DamagedFile, readStoredJson, readStoredText, writeWhole } from '#teach/stored/stored-files';
 
@@ -75,6 +76,7 @@ export class ExamFolder {
   private readonly earlier: readonly string[];
   /** Where this run keeps the files that it replaces. */
   private readonly copies: string;
+  private readonly own: FileHashes;
 
   /**
    * @param seed default: that of the exam in the folder, or else a random one
@@ -106,6 +108,7 @@ export class ExamFolder {
     let run = 1;
     while (existsSync(join(path, REPLACED, String(run)))) run++;
     this.copies = join(path, REPLACED, String(run));
+    this.own = new FileHashes(path);
     this.write(SETTINGS_FILE, asJson({ schema: 1, seed: this.seed, parts, earlier: this.earlier }));
   }
 
@@ -135,14 +138,15 @@ export class ExamFolder {
 
   /** Removes the record first, so that it never describes missing files. */
   remove(examinee: Examinee): void {
-    this.keepPages(examinee);
+    this.releasePages(examinee);
     for (const name of filesOf(examinee)) removeFolder(join(this.path, name));
   }
 
-  private keepPages(examinee: Examinee): void {
-    const { key, name } = examinee;
-    if (!['sheets', 'keys'].some((folder) => existsSync(join(this.path, folder, `${key}.html`)))) return;
-    this.keep(filesOf(examinee), `the sheet and the key of ${name}`);
+  /** Call it before the pages of a person are replaced or removed. */
+  private releasePages(examinee: Examinee): void {
+    if (pagePaths(examinee).some((name) => existsSync(join(this.path, name))))
+      this.keep(filesOf(examinee), `the sheet and the key of ${examinee.name}`);
+    this.own.release(pagePaths(examinee));
   }
 
   /** Copies files before they are replaced, and says so at once, so that no error can hide it. */
@@ -179,12 +183,12 @@ export class ExamFolder {
   private writeOwnPages(examinee: Examinee, sheet: PreparedSheet): number {
     const { key, name, team } = examinee;
     const { content, commands, pages } = sheet;
-    const areWritten = ['sheets', 'keys'].every((folder) => this.text(`${folder}/${key}.html`) !== undefined);
+    const areWritten = pagePaths(examinee).every((path) => this.text(path) !== undefined);
     if (areWritten && pages?.name === name && pages.team === team) return pages.points;
     const commandCount = content.kind === 'questions' ? content.questions.length : 0;
     if (!isExam(content, this.parts) || commands.length !== commandCount)
       throw new DamagedFile(join(this.path, RECORDS, `${key}.json`), 'its questions are incomplete', NEW_SHEET);
-    this.keepPages(examinee);
+    this.releasePages(examinee);
     this.write(`sheets/${key}.html`, paperDocument(`Exam: ${name}`, [renderSheet(examinee, content)]));
     this.write(`keys/${key}.html`, paperDocument(`Key: ${name}`, [renderKey(examinee, content, commands)]));
     this.write(`${RECORDS}/${key}.json`, asJson({ ...sheet, pages: { name, team, points: SHEET_POINTS } }));
@@ -195,10 +199,23 @@ export class ExamFolder {
     const stored = this.text(name);
     if (stored !== undefined && pagesIn(stored) === pages.join('\n')) return;
     if (stored !== undefined) this.keep([name], name);
+    this.own.release([name]);
     this.write(name, paperDocument(title, pages, note));
   }
 
-  write(name: string, content: string): void {
+  /** This is the last page of a run. */
+  writeIndex(outcomes: readonly SheetOutcome[], page: string): void {
+    this.own.release(['index.html']);
+    this.write('index.html', page);
+    this.own.record([
+      'index.html',
+      'sheets.html',
+      'keys.html',
+      ...outcomes.flatMap((each) => pagePaths(each.examinee)),
+    ]);
+  }
+
+  private write(name: string, content: string): void {
     writeWhole(join(this.path, name), content);
   }
 
@@ -208,8 +225,12 @@ export class ExamFolder {
 }
 
 /** The record is the first. */
-function filesOf({ key }: Examinee): string[] {
-  return [`${RECORDS}/${key}.json`, `sheets/${key}.html`, `keys/${key}.html`, `runs/${key}`];
+function filesOf(examinee: Examinee): string[] {
+  return [`${RECORDS}/${examinee.key}.json`, ...pagePaths(examinee), `runs/${examinee.key}`];
+}
+
+function pagePaths({ key }: Examinee): string[] {
+  return [`sheets/${key}.html`, `keys/${key}.html`];
 }
 
 function readSettings(folder: string): ExamSettings | undefined {

@@ -10,6 +10,7 @@ import { EXIT } from '#cli/exit-codes';
 import { print } from '#cli/print';
 import { SAMPLE_FILE, sampleExam } from '#grader/exam/sheets/testing/sample-exam';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
+import { treeFiles } from '#server/system/list-files';
 import type { ExamJob, JobEnd, JobQueue } from '#teach/class/jobs/job';
 import { openQueue } from '#teach/class/open-queue';
 import { sampleClass } from '#teach/class/testing/sample-class';
@@ -212,6 +213,27 @@ test.each<[string, () => void]>([
   expect(names.map((name) => read(`replaced/1/${name}`))).toEqual(before);
   expect(existsSync(join(folder, 'out/replaced/1/sheets/b.html'))).toBe(false);
   expect(print).toHaveBeenCalledWith(expect.stringContaining(join(folder, 'out/replaced/1')));
+});
+
+test('a page that the staff has edited is moved aside before it is replaced, and the move is printed', async () => {
+  const yours = (): string[] => treeFiles(join(folder, 'out'), '.').filter((name) => name.includes('.yours'));
+  writeClass({ a: {}, b: {} });
+  await examine();
+  // Earlier versions have recorded no hashes.
+  removeFolder(join(folder, 'out/.hashes.json'));
+  await examine();
+  const edited = ['index.html', 'keys/a.html', 'sheets.html', 'sheets/b.html'];
+  for (const name of edited) writeFileSync(join(folder, 'out', name), `${read(name)}See me.`);
+  await examine();
+  expect(yours()).toEqual(['index.html.yours']);
+
+  writeClass({ a: { state: 'missing' }, b: { name: 'Corrected' } });
+  await examine();
+  expect(yours().sort()).toEqual(edited.map((name) => `${name}.yours`));
+  for (const name of yours()) {
+    expect(read(name)).toMatch(/See me.$/);
+    expect(print).toHaveBeenCalledWith(expect.stringContaining(join(folder, 'out', name)));
+  }
 });
 
 test.each(['exam.json', '.prepared/a.json', 'sheets/a.html'])('a truncated %s is refused by name', async (name) => {

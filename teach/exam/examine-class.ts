@@ -56,7 +56,7 @@ async function writeExam(rows: readonly SubmissionResult[], settings: ExamRun, f
   showProgress('Writing the sheets');
   const scales = describeScales(folder.writePages(outcomes));
   if (scales !== undefined) print(scales);
-  folder.write('index.html', indexPage(outcomes, parts, folder.seed, scales));
+  folder.writeIndex(outcomes, indexPage(outcomes, parts, folder.seed, scales));
   return conclude(
     outcomes.filter(({ examinee }) => chosen.has(examinee.key)),
     folder,

@@ -52,6 +52,16 @@ export function readStoredJson<Content>(file: string, check: Check, remedy: stri
   return content as Content;
 }
 
+/** Like `readStoredJson`, for a file that we can do without. A damaged one counts as missing. */
+export function readCachedJson<Content>(file: string, check: Check): Content | undefined {
+  try {
+    return readStoredJson(file, check, 'delete it');
+  } catch (error) {
+    if (error instanceof DamagedFile) return undefined;
+    throw error;
+  }
+}
+
 /** Writes a file atomically, so that neither an interrupted run nor a power failure leaves a part of it. */
 export function writeWhole(file: string, content: string | Uint8Array): void {
   makeFolder(dirname(file));

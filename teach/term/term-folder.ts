@@ -6,20 +6,17 @@ import { removeIfExists } from '#server/system/files';
 import { listNames } from '#server/system/list-files';
 import { makeFolder } from '#server/system/make-folder';
 import { studentKeys } from '#teach/class/downloads/student-keys';
-import { fileHash, moveAside } from '#teach/class/own-files';
 import type { ProblemGroup } from '#teach/class/problems';
 import type { Gradebook, WrittenGradebook } from '#teach/gradebook/gradebook';
 import { type FolderUse, refuseForeignFolder } from '#teach/stored/folder-lock';
+import { FileHashes } from '#teach/stored/own-files';
 import { readStoredText } from '#teach/stored/stored-files';
 
 import { namesOf } from './term-problems';
 import type { TermTable } from './term-table';
 import { pathOfPage, studentTermPage, termCsv, termPage } from './term-views';
 
-/**
- * Lists the pages and the files to import of the last run, so that the next one removes these and no others. A run that
- * has ended adds the hashes of its files, which show what the staff has edited since.
- */
+/** Lists the pages and the files to import of the last run, so that the next one removes these and no others. */
 const WRITTEN = '.written';
 const WRITTEN_PATH = /^(?:students\/[\w-]{1,240}\.html|import\/[\w-]{1,240}\/import-\w{1,20}\.csv)$/gm;
 
@@ -38,10 +35,10 @@ export interface Term {
 export function writeTerm(out: string, { table, groups, gradebooks }: Term): WrittenGradebook[] {
   refuseForeignFolder(out, TERM_USE);
   const record = readStoredText(join(out, WRITTEN), 'name a new folder') ?? '';
-  const hashes = record.match(/^[\da-f]{64}$/gm);
-  for (const file of [...VIEWS, ...(record.match(WRITTEN_PATH) ?? [])].map((path) => join(out, path)))
-    if (hashes?.includes(fileHash(file)) === false) moveAside(file);
-    else removeIfExists(file);
+  const earlier = [...VIEWS, ...(record.match(WRITTEN_PATH) ?? [])];
+  const own = new FileHashes(out);
+  own.release(earlier, hashesInList(record));
+  for (const path of earlier) removeIfExists(join(out, path));
   const write = (path: string, content: string): void => {
     makeFolder(dirname(join(out, path)));
     writeFileSync(join(out, path), content);
@@ -69,6 +66,14 @@ export function writeTerm(out: string, { table, groups, gradebooks }: Term): Wri
     const excuse = `Mark these students as excused from ${assignment.name} in your gradebook: ${namesOf(unmarked)}.`;
     return [unmarked.length === 0 ? result : { ...result, lines: [...result.lines, excuse] }];
   });
-  write(WRITTEN, [...paths, ...[...VIEWS, ...paths].map((path) => fileHash(join(out, path)))].join('\n'));
+  write(WRITTEN, paths.join('\n'));
+  own.record([...VIEWS, ...paths]);
   return written;
+}
+
+/** An earlier version ended the list with the hashes of the views and of the listed files. */
+function hashesInList(list: string): Record<string, string> | undefined {
+  const paths = [...VIEWS, ...list.split('\n')];
+  const entries = list.match(/^[\da-f]{64}$/gm)?.map((hash, i) => [paths[i]!, hash] as const);
+  return entries && Object.fromEntries(entries);
 }

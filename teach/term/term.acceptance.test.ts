@@ -1,8 +1,10 @@
 /** Goal: a score of the term is right, or it is a reported gap. Method: small classes, graded by a fake queue. */
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { removeFile } from '#server/system/files';
 import { treeFiles } from '#server/system/list-files';
 import { work } from '#teach/hand-in/testing/sample-hand-ins';
 
@@ -53,12 +55,29 @@ test('the example of docs/course-file.md gives the scores of the page, also in t
   ]);
 });
 
-test('a file that the staff has edited is moved aside, and no other', async () => {
+/** Gives the folder of the term the record of an earlier version. */
+function recordInList(hasHashes: boolean): void {
+  const list = sample.text('term/.written').split('\n');
+  const hashes = ['term.csv', 'index.html', ...list].map((path) =>
+    createHash('sha256')
+      .update(sample.bytes(`term/${path}`))
+      .digest('hex'),
+  );
+  sample.write({ 'term/.written': [...list, ...(hasHashes ? hashes : [])].join('\n') });
+  removeFile(join(sample.path, 'term/.hashes.json'));
+}
+
+test.each<[string, () => unknown]>([
+  ['this version', () => {}],
+  ['a version with the hashes in its list', () => recordInList(true)],
+  ['a release, once this version has run', () => [recordInList(false), sample.term()]],
+])('in a folder of %s, a file that the staff has edited is moved aside and named, and no other', async (_, age) => {
   course();
   await sample.gradeUploads('a', [{ by: 'ada', at: march(9) }]);
   sample.term();
+  age();
   sample.write({ 'term/term.csv': 'my remark' });
-  sample.term();
+  expect(sample.term().output).toContain(join(sample.path, 'term/term.csv.yours'));
   sample.term();
   const moved = treeFiles(sample.path, 'term').filter((path) => path.includes('.yours'));
   expect(moved.map((path) => [path, sample.text(path)])).toEqual([['term/term.csv.yours', 'my remark']]);
