@@ -38,8 +38,13 @@ export function problemGroups(
   account: readonly FileAccount[] = [],
   courseProblems: readonly Problem[] = [],
 ): ProblemGroup[] {
-  const inState = (state: SubmissionState): Problem[] => findProblems(rows, (row) => reasonForState(row, state));
-  const unmatched = findProblems(rows, reasonOfRoster);
+  // A row first needs an author and its files. Until then, other advice about it would compete with that decision.
+  const others = rows.filter((row) => !isOpenNamesake(row, rows));
+  const undecided = rows.filter((row) => !others.includes(row) || row.state === 'ambiguous');
+  const ofCourse = courseProblems.filter(({ subject }) => !undecided.some(({ key }) => key === subject));
+  const inState = (state: SubmissionState, some = rows): Problem[] =>
+    findProblems(some, (row) => reasonForState(row, state));
+  const unmatched = findProblems(others, reasonOfRoster);
   const doubtful = findProblems(rows, (row) => reasonToConfirm(row, rows));
   const unclaimed = account
     .filter(({ use }) => use === 'ambiguous')
@@ -50,11 +55,11 @@ export function problemGroups(
       exitCode: EXIT.internalError,
       problems: inState('no verdict'),
     },
-    { title: 'Ambiguous: decide what counts', exitCode: EXIT.failed, problems: inState('ambiguous') },
+    { title: 'Ambiguous: decide what counts', exitCode: EXIT.failed, problems: inState('ambiguous', others) },
     { title: 'Cannot be read: ask the student', exitCode: EXIT.failed, problems: inState('unreadable') },
     { title: 'Not on the roster: find out who they are', exitCode: EXIT.failed, problems: unmatched },
     { title: 'Files without a student: find out whose they are', exitCode: EXIT.failed, problems: unclaimed },
-    { title: 'The course file: correct or complete it', exitCode: EXIT.failed, problems: courseProblems },
+    { title: 'The course file: correct or complete it', exitCode: EXIT.failed, problems: ofCourse },
     { title: TO_CHECK, exitCode: EXIT.failed, problems: doubtful },
     { title: 'Nothing handed in', exitCode: EXIT.pass, problems: inState('missing') },
   ].filter(({ problems }) => problems.length > 0);
@@ -81,8 +86,17 @@ function reasonForState(row: ProblemRow, state: SubmissionState): string | undef
 
 /** Why the score of a row is withheld; `undefined` if it is not. */
 function reasonToConfirm(row: ProblemRow, rows: readonly ProblemRow[]): string | undefined {
-  if (row.isWithheld !== true) return undefined;
-  return whyWithheld([row.toCheck, aboutOtherHandIn(row, rows)], row.score ?? row.earned!, row.confirmedScore);
+  const other = aboutOtherHandIn(row, rows);
+  if (row.isWithheld !== true) return isOpenNamesake(row, rows) ? other : undefined;
+  // A dry run has no points.
+  if (row.earned === undefined) return row.toCheck;
+  return whyWithheld([row.toCheck, other], row.score ?? row.earned, row.confirmedScore);
+}
+
+/** Whether the instructor has yet to say if this row replaces an earlier one with the same name. */
+function isOpenNamesake(row: ProblemRow, rows: readonly ProblemRow[]): boolean {
+  if (row.namesake === undefined || row.confirmedScore !== undefined || !needsScore(row)) return false;
+  return row.isWithheld === true || rows.some(({ key, isWithheld }) => key === row.namesake && isWithheld === true);
 }
 
 /** Why a row does not match the roster. That is no problem if all its students have withdrawn. */

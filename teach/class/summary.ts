@@ -57,8 +57,12 @@ export function changedGradeLines(changes: readonly SubmissionChange[]): string[
 }
 
 /** Who was found, and what becomes of each file. The problems are last, so that they stay on the screen. */
-export function dryRunSummary({ submissions, account, courseProblems }: FoundClass): Summary {
-  const rows = withDistinctNames(submissions).map((row): ProblemRow => ({ ...row, ...row.problem }));
+export function dryRunSummary(found: FoundClass, doubts?: ReadonlyMap<string, string | undefined>): Summary {
+  const { submissions, account, courseProblems } = found;
+  const rows = withDistinctNames(submissions).map((row): ProblemRow => {
+    const toCheck = doubts?.get(row.key);
+    return { ...row, ...row.problem, toCheck, isWithheld: toCheck === undefined ? undefined : true };
+  });
   const groups = problemGroups(rows, account, courseProblems);
   const handedIn = submissions.filter(({ problem }) => problem?.state !== 'missing');
   const ready = handedIn.filter(({ files }) => files.size > 0).length;

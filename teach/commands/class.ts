@@ -37,7 +37,13 @@ import { type Summary, changedGradeLines, dryRunSummary, gradeSummary, withRemar
 import { typeErrorsOf } from '#teach/class/type-errors';
 import { writeViews } from '#teach/class/write-views';
 import { withScores } from '#teach/course/class-scores';
-import { gradeToImport, howToConfirm, parseConfirmations, withConfirmations } from '#teach/course/confirmations';
+import {
+  foreseenDoubts,
+  gradeToImport,
+  howToConfirm,
+  parseConfirmations,
+  withConfirmations,
+} from '#teach/course/confirmations';
 import type { Assignment, Confirmation } from '#teach/course/course';
 import {
   COURSE_RULES,
@@ -231,8 +237,10 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
   const toGrade = regrade.withoutKept(found);
   const remarks = [...regrade.remarks(found), ...terms.remarks];
   print(`Found ${quantity(handedIn(toGrade).length, 'submission')}.`);
-  if (folder === undefined)
-    return conclude(withGradebookPlan(withRemarks(dryRunSummary(toGrade), remarks), found, selection, assignment));
+  if (folder === undefined) {
+    const plan = dryRunSummary(toGrade, foreseenDoubts(found, assignment, regrade.storedRows));
+    return conclude(withGradebookPlan(withRemarks(plan, remarks), found, selection, assignment));
+  }
 
   code.signal.throwIfAborted();
   const grading = {

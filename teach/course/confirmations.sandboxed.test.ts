@@ -49,7 +49,8 @@ async function grade(line: string) {
   try {
     const exitCode = await action(command.args, command.opts());
     const output = write.mock.calls.map(([text]) => String(text)).join('');
-    const { submissions } = JSON.parse(sample.text('grades/class.json')) as ClassResults;
+    const stored = line.includes('--dry-run') ? '{}' : sample.text('grades/class.json');
+    const { submissions } = JSON.parse(stored) as ClassResults;
     // A list has a title with a count, and each of its rows is indented by two spaces.
     const lists = output.match(/^(?!Stored points).* \(\d+\)\n(?: .*\n)+/gm) ?? [];
     const listed = lists.flatMap((list) => list.match(/(?<=^ {2})\S+/gm) ?? []);
@@ -227,9 +228,20 @@ describe("the platform's word on lateness", () => {
     ['a grace period', 11, '12:09 AM', '10 mins 5 secs late', false, '', 'grace: 15 minutes'],
   ])('%s: March %d, %s, "%s" is doubtful: %s', async (_, day, time, remark, isDoubtful, ...settings) => {
     course(...settings);
-    const { exitCode } = await grade(onMoodle([[day, time, remark]]));
+    const line = onMoodle([[day, time, remark]]);
+    const preview = await grade(`${line} --dry-run`);
+    expect([preview.exitCode, preview.output.includes('By the platform')]).toEqual([Number(isDoubtful), isDoubtful]);
+    const { exitCode } = await grade(line);
     const found = [exitCode, sample.term(TERM).exitCode, imported('grades/import-moodle.csv').length];
     expect(found).toEqual(isDoubtful ? [1, 1, 0] : [0, 0, 1]);
+  });
+
+  test('is no problem in a dry run if the score is confirmed or given by hand', async () => {
+    const line = `${onMoodle([[11, '2:00 AM', '']])} --dry-run`;
+    for (const entry of ['confirm: { s0: 18 }', 'students: { s0: { score: 3, reason: x } }']) {
+      course(entry);
+      expect((await grade(line)).exitCode).toBe(0);
+    }
   });
 
   test('reaches the term from a folder that was graded without the course file', async () => {
@@ -310,6 +322,11 @@ describe('a score that an ambiguous hand-in may replace', () => {
     expect([(await grade(`--remove ada ${WITH_ROSTER}`)).exitCode, imported().length]).toEqual([0, 2]);
   });
 
+  test('gets one piece of advice, although the ambiguous hand-in also has no time', async () => {
+    course();
+    expect((await grade(BOTH)).output.match(/--remove|"hand-in"|'submitted/g)).toEqual(['"hand-in"']);
+  });
+
   test('is imported if it is confirmed', async () => {
     course(`undated: on-time\n    ${entryIn((await grade(BOTH)).output)}`);
     expect([(await grade(BOTH)).listed, imported().length]).toEqual([['ada'], 2]);
@@ -346,6 +363,28 @@ describe('if only a name connects other files with a stored row', () => {
       expect([exitCode, imported(), submissions.length]).toEqual([0, ['101 100', '102 100'], 2]);
       expect(code('ada-101')).toContain('nothing');
     }
+  });
+
+  test.each(['', ' --roster ../roster.csv', ` ${COURSE}`, ` ${COURSE} --roster ../roster.csv`])(
+    'a run and a dry run give one piece of advice, once%s',
+    async (options) => {
+      course();
+      await grade(`../canvas${options}`);
+      for (const preview of [' --dry-run', '', ' --dry-run']) {
+        const { exitCode, output } = await grade(`../mail/ada${options}${preview}`);
+        // A dry run begins with the notes on each hand-in.
+        const advice = output.replace(/note No score.*?assignment\./, '').match(/--remove \S+|"hand-in"|'submitted/g);
+        expect([exitCode, advice]).toEqual([1, ['--remove ada-101.']]);
+      }
+    },
+  );
+
+  test('if they are two students, the confirmation leads to what the new row still needs', async () => {
+    await grade('../canvas --roster ../roster.csv');
+    const line = '../mail/ada --roster ../roster.csv';
+    await grade(`${line} ${optionIn((await grade(line)).output)}`);
+    for (const preview of ['', ' --dry-run'])
+      expect((await grade(line + preview)).output.match(/--remove ada|"hand-in"/g)).toEqual(['"hand-in"']);
   });
 
   test("the download does not bring the old files back, unless the message's option asks for them", async () => {

@@ -7,11 +7,11 @@ import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import { needsScore } from '#teach/class/personal-grades';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
-import type { FoundClass } from '#teach/class/submission';
+import type { FoundClass, Submission } from '#teach/class/submission';
 
 import type { Assignment, Confirmation } from './course';
 import { SCORE } from './read-hand-points';
-import { aboutOtherHandIn } from './reasons-to-check';
+import { aboutLateness, aboutOtherHandIn } from './reasons-to-check';
 
 /** Reads the value of `--confirm`: `ada=0,bob=16`. @throws UsageError */
 export function parseConfirmations(option = ''): Confirmation[] {
@@ -52,6 +52,23 @@ export function withConfirmations(
     return { ...row, confirmedScore: scores.at(-1), isWithheld: true as const };
   });
   return { ...results, submissions };
+}
+
+/** For a dry run: the doubts that are known before any test runs, by key. Any confirmed score ends a doubt. */
+export function foreseenDoubts(
+  { submissions, confirmed }: FoundClass,
+  assignment: Assignment | undefined,
+  stored: readonly SubmissionResult[],
+): ReadonlyMap<string, string | undefined> {
+  const remembered = assignment === undefined ? stored.filter((row) => row.confirmedScore !== undefined) : [];
+  const settled = new Set([...(confirmed?.keys() ?? []), ...remembered.map(({ key }) => key)]);
+  const doubtOf = ({ timing, ...row }: Submission): string | undefined => {
+    if (row.namesake !== undefined && !settled.has(row.namesake)) return aboutOtherHandIn(row, submissions);
+    const isDated = timing !== undefined && timing.daysLate !== null && row.problem === undefined;
+    return isDated ? aboutLateness(row, { assignment: assignment!, timing }) : undefined;
+  };
+  const open = submissions.filter((row) => needsScore(row) && row.people?.length !== 0 && !settled.has(row.key));
+  return new Map(open.map((row) => [row.key, doubtOf(row)]));
 }
 
 /** Why a score is withheld. @param confirmed another score that the instructor has confirmed for the row */

@@ -14,6 +14,8 @@ export interface ScoredWork extends WorkScore {
   readonly repository?: RepositoryCommit;
 }
 
+type TimedWork = Pick<ScoredWork, 'assignment' | 'timing'>;
+
 /**
  * Why the instructor must decide on a score, and how to change it; `undefined` if there is no reason.
  *
@@ -25,7 +27,7 @@ export function reasonsToCheck(row: SubmissionResult, work?: ScoredWork): string
     isZero ? aboutZero(row) : work?.score === 0 && aboutFullPenalty(work),
     aboutBrokenPart(row),
     aboutLeftOut(row, work, isZero),
-    work && (aboutDeadline(row, work) ?? aboutPlatform(work)),
+    work && aboutLateness(row, work),
     work && aboutRewrittenCommit(work),
   ];
   return reasons.filter(Boolean).join(' ') || undefined;
@@ -33,15 +35,19 @@ export function reasonsToCheck(row: SubmissionResult, work?: ScoredWork): string
 
 /** A hand-in with only the name of a stored row gets a row of its own. Both are doubtful while both exist. */
 export function aboutOtherHandIn(row: SubmissionOrigin, rows: readonly SubmissionOrigin[]): string | undefined {
-  if (row.contestedBy !== undefined) return `The hand-in ${row.contestedBy} may replace it. Settle that one first.`;
-  const later = rows.find(({ namesake }) => namesake === row.key) ?? row;
-  const earlier = rows.find(({ key }) => key === later.namesake);
-  if (earlier === undefined || earlier.key === later.key) return undefined;
-  return (
-    `Only the name connects ${later.source} with the earlier ${earlier.source}, so both have a row. ` +
-    `If they are one student, give the later one to class with --remove ${earlier.key}. ` +
-    'If they are two, confirm both scores.'
-  );
+  const earlier = rows.find(({ key }) => key === row.namesake && key !== row.key);
+  if (earlier !== undefined)
+    return (
+      `Only the name connects ${row.source} with the earlier ${earlier.source}. To replace that, give ${row.source} ` +
+      `to class with --remove ${earlier.key}. Confirm a score only if they are from two students.`
+    );
+  const rival = row.contestedBy ?? rows.find(({ key, namesake }) => namesake === row.key && key !== row.key)?.source;
+  return rival && `The hand-in ${rival} may replace it. Settle that one first.`;
+}
+
+/** Why the late days may be wrong. This is known before any test runs. */
+export function aboutLateness(row: SubmissionOrigin, work: TimedWork): string | undefined {
+  return aboutDeadline(row, work) ?? aboutPlatform(work);
 }
 
 function aboutZero({ isUntouched, tests }: SubmissionResult): string {
@@ -83,7 +89,7 @@ function aboutBrokenPart({ repository, tests }: SubmissionResult): string | unde
 }
 
 /** The student may have an extension. That matters if the work is late, or if later work was left out. */
-function aboutDeadline({ choice, attempt, repository }: SubmissionResult, work: ScoredWork): string | undefined {
+function aboutDeadline({ choice, attempt, repository }: SubmissionOrigin, work: TimedWork): string | undefined {
   const unclear = choice?.attempts.at(-1)?.unclearDeadline;
   const hasLaterWork = attempt?.number !== attempt?.count || repository?.leftOut !== undefined;
   if (unclear === undefined || (work.timing.daysLate === 0 && !hasLaterWork)) return undefined;
@@ -93,7 +99,7 @@ function aboutDeadline({ choice, attempt, repository }: SubmissionResult, work: 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
 
 /** The late days that work of this time would have. All days after the last day have the same effect. */
-function lateDaysAt(time: number, { assignment, timing }: ScoredWork): number {
+function lateDaysAt(time: number, { assignment, timing }: TimedWork): number {
   const due = timing.facts.settings.extension ?? assignment.deadline!;
   return Math.min(daysLate(time, due, assignment.zone), assignment.late.lastDay + 1);
 }
@@ -102,7 +108,7 @@ function lateDaysAt(time: number, { assignment, timing }: ScoredWork): number {
  * Compares our late days with the platform's own word. We turn its delay into a time, and apply the course file to
  * that time, so that an extension or a grace period causes no disagreement.
  */
-function aboutPlatform(work: ScoredWork): string | undefined {
+function aboutPlatform(work: TimedWork): string | undefined {
   const { assignment, timing } = work;
   const { attempt, settings } = timing.facts;
   const seconds = attempt.isLate === false ? 0 : attempt.lateSeconds;

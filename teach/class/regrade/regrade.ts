@@ -267,9 +267,11 @@ export class Regrade {
     const added = this.matches.flatMap((match, i) => (match === undefined ? submissions[i]!.key : []));
     const keysOf = (rows: Iterable<SavedRow>): string[] => Array.from(rows, ({ result }) => result.key);
     const keeps = `The folder keeps ${quantity(this.kept.length, 'submission')} from earlier runs`;
+    // The problem of a namesake has its own advice about --remove.
+    const hasNamesake = submissions.some(({ namesake }) => namesake !== undefined);
     const older = this.kept.filter(({ typekv }) => typekv !== this.run.typekv);
     return [
-      ...remark(keeps, keysOf(this.kept), 'To remove one, use --remove KEY.'),
+      ...remark(keeps, keysOf(this.kept), hasNamesake ? '' : 'To remove one, use --remove KEY.'),
       ...remark('Graded by another version of TypeKV', keysOf(older), GRADE_OLDER),
       ...remark('New in the folder', this.kept.length === 0 ? [] : added),
       ...remark('No longer in the folder', keysOf(this.removed)),
