@@ -10,16 +10,20 @@ import { DEFAULT_LIMITS, missingLimits } from './jobs/grade-process';
 import type { JobQueue } from './jobs/job';
 import { loadSharedQueue } from './jobs/load-redis-queue';
 import { LocalQueue } from './jobs/local-queue';
-import { type Sandbox, chooseSandbox } from './jobs/sandbox';
+import { type FoundSandbox, type Sandbox, chooseSandbox, findSandbox } from './jobs/sandbox';
 
 export interface QueueFlags extends QueueAddressFlags, SandboxFlags {
   readonly minutes: number;
   readonly workers?: number;
 }
 
+/** The probe starts two processes, so a command runs it at most once. */
+let probed: FoundSandbox | undefined;
+const probeSandbox = (): FoundSandbox => (probed ??= findSandbox());
+
 /** Refuses the first run into a folder before it creates the folder. `marker` is the first path that a run writes. */
 export function checkFirstRun(marker: string, flags: SandboxFlags): void {
-  const { refusal } = existsSync(marker) ? {} : chooseSandbox(flags, () => undefined);
+  const { refusal } = existsSync(marker) ? {} : chooseSandbox(flags, () => undefined, probeSandbox());
   if (refusal !== undefined) throw refusal;
 }
 
@@ -31,7 +35,7 @@ export async function openQueue(
   flags: QueueFlags,
   needsSandbox = true,
 ): Promise<{ queue: JobQueue; sandbox?: Sandbox; refusal?: Error }> {
-  const { sandbox, refusal } = needsSandbox ? chooseSandbox(flags, print) : {};
+  const { sandbox, refusal } = needsSandbox ? chooseSandbox(flags, print, probeSandbox()) : {};
   if (refusal !== undefined) return { queue: { run: () => Promise.reject(refusal), close: async () => {} }, refusal };
   if (flags.queue === undefined) return { queue: localQueue(flags, sandbox), sandbox };
   const url = addressWithPassword(flags.queue, flags.queuePasswordFile);

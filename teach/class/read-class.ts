@@ -55,11 +55,11 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
   const download = await readDownloads(paths, options.selection.course);
   try {
     const { roster, column, regrade } = options;
-    const all = regrade?.withKept(download) ?? download.students;
+    const all = regrade?.plan.withKept(download) ?? download.students;
     const gradebook = new Gradebook(all, { roster, column, title: columnTitle(options) });
     const { known: students, missing } = withRoster(all, roster, gradebook.match, options.assignment);
     const proposed = studentKeys([...all, ...missing]);
-    const keys = regrade?.keys(proposed) ?? proposed;
+    const keys = regrade?.plan.keys(proposed) ?? proposed;
     const identities = [...students.map((student) => student.identities), ...missing.map(identitiesOf)];
     const groups = all.map((each, i) => knownGroup(each, gradebook.match?.students[i]!.people.map(identitiesOf) ?? []));
     const rows = keys.map((key, i): KnownRow => ({
@@ -84,7 +84,8 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     };
     await Promise.all(Array.from({ length: READERS }, readRemaining));
     // Only the files show whether a name must replace a row. If so, the class has one more row, and is matched again.
-    if (regrade?.separateNamesakes(submissions) === true) return await regrade.explaining(readClass(paths, options));
+    if (regrade?.plan.separateNamesakes(submissions) === true)
+      return await regrade.plan.explaining(readClass(paths, options));
     submissions.push(...missing.map((person, i) => missingRow(person, keys[students.length + i]!)));
     const known = submissions.map((submission, i) => {
       const { people, problem, contestedBy } = gradebook.match?.students[i] ?? {

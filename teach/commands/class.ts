@@ -235,7 +235,7 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
     regrade,
   });
   const toGrade = regrade.withoutKept(found);
-  const remarks = [...regrade.remarks(found), ...terms.remarks];
+  const remarks = [...regrade.plan.remarks(found), ...terms.remarks];
   print(`Found ${quantity(handedIn(toGrade).length, 'submission')}.`);
   if (folder === undefined) {
     const plan = dryRunSummary(toGrade, foreseenDoubts(found, assignment, regrade.storedRows));

@@ -93,7 +93,12 @@ async function run(paths: string[], { roster: file, ...settings }: Options = {})
   folder.writeRecord(CLASS_RECORD, regrade.record());
   writeGradebook({ lines: [], exitCode: 0 }, found, results, folder.path);
   const rows = results.submissions.map(({ key, state, earned }) => `${key} ${state === 'graded' ? earned : state}`);
-  return { results, rows: rows.sort(), remarks: regrade.remarks(found).join('\n'), changes: regrade.changes(results) };
+  return {
+    results,
+    rows: rows.sort(),
+    remarks: regrade.plan.remarks(found).join('\n'),
+    changes: regrade.changes(results),
+  };
 }
 
 describe('a class of two', () => {
