@@ -93,6 +93,19 @@ export const conflicts = gradedTest('lab2ab', 'conflicts', {
   ],
 });
 
+/** This early check needs none of the leader's functions. `conflicts` has the points for this work. */
+export const handleAppendAlone = gradedTest('lab2ab', 'handle-append', {
+  title: 'A follower responds to each append. An acceptance has the index up to which the logs match',
+  points: 0,
+  seeds: 1,
+  references: paper('section 5.3 and figure 2, AppendEntries'),
+  docsAnchor: 'the-followers-response',
+  async run(context) {
+    const group = await ScriptedGroup.start(context, { size: 3 });
+    for (const step of STEPS) append(group, step);
+  },
+});
+
 /** Node 3 gets `STEPS` in order. A delayed append must not shorten its log, because the leader relies on it. */
 async function receivesAppends(context: ScenarioContext): Promise<void> {
   const group = await ScriptedGroup.start(context, { size: 3 });

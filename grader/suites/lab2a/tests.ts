@@ -11,9 +11,10 @@ import { electionTimer } from './election-timer';
 import { timeouts } from './election-timeouts';
 import { oneVote, upToDate } from './election-votes';
 import { allElections, allReplication } from './exploration-tests';
-import { conflicts } from './log-conflicts';
+import { conflicts, handleAppendAlone } from './log-conflicts';
 import { logFunctions } from './log-functions';
 import { logMatching } from './log-matching';
+import { logReading } from './log-reading';
 import { logWindow } from './log-window';
 import { readyHoldsWhatIsNew } from './ready-contents';
 import { hardStateWhenChanged } from './ready-hard-state';
@@ -32,6 +33,8 @@ import { responses } from './replication-responses';
 import { replicationRules } from './replication-rules';
 import { electionsUnderFaults } from './simulation-elections';
 import { readyUnderFaults, replicationOnUnreliableNetwork, replicationUnderFaults } from './simulation-replication';
+
+export const earlyChecks: readonly GradedTest[] = [logReading, handleAppendAlone];
 
 /** The tests of lab2aa, lab2ab and lab2ac. */
 export const tests: readonly GradedTest[] = [
