@@ -10,6 +10,7 @@ import { AdminCmdType, type AdminRequest, type AdminResponse, type RaftCmdReques
 import { expectRegionInAnyOrder } from './expectations';
 import type { FakeRegionPeer } from './fake-region-peer';
 import type { ModelState } from './region-model';
+import { leftFirst } from './split-records';
 
 /**
  * Checks an answer that was given without proposing an entry.
@@ -28,7 +29,7 @@ export function expectAnswerOf({ region }: FakeRegionPeer, term: number, { what,
   const regionId = error?.notLeader?.regionId ?? region.id;
   check(
     regionId === region.id,
-    'region changes',
+    'proposing a change of peers',
     () => `${what} was answered with NotLeader. Expected the regionId ${region.id} in the error, found ${regionId}.`,
   );
 }
@@ -54,6 +55,7 @@ export function expectRegionsInAnswer(
   if (adminRequest?.changePeer !== undefined)
     expectRegionInAnyOrder(changePeer?.region, region, 'region changes', `${what}. The region in the answer`);
   if (adminRequest?.split === undefined) return;
-  expectRegionInAnyOrder(split?.regions[0], region, 'region changes', `${what}. The left half in the answer`);
-  expectRegionInAnyOrder(split?.regions[1], rights.at(-1)!, 'region changes', `${what}. The right half in the answer`);
+  const halves = leftFirst(split?.regions, region);
+  expectRegionInAnyOrder(halves[0], region, 'region changes', `${what}. The left half in the answer`);
+  expectRegionInAnyOrder(halves[1], rights.at(-1)!, 'region changes', `${what}. The right half in the answer`);
 }

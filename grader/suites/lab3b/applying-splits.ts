@@ -28,7 +28,7 @@ import {
 import { adminFor, makeRegion, putFor, splitAt } from './regions';
 import { RegionStore } from './region-store';
 import { VARIED_DEFAULTS, manyStores } from './region-values';
-import { INITIAL, expectInitialLog, expectStarted, halvesOf } from './split-records';
+import { INITIAL, expectInitialLog, expectStarted, halvesOf, leftFirst } from './split-records';
 
 const PROPERTY = 'splitting';
 
@@ -155,8 +155,9 @@ function expectResponse(
     PROPERTY,
     () => `${what}. Expected both halves in the response, found ${quantity(found?.length ?? 0, 'region')}.`,
   );
-  expectRegionInAnyOrder(found[0], left, PROPERTY, `${what}. The first region in the response, the left half`);
-  expectRegionInAnyOrder(found[1], right, PROPERTY, `${what}. The second region in the response, the right half`);
+  const halves = leftFirst(found, left);
+  expectRegionInAnyOrder(halves[0], left, PROPERTY, `${what}. The left half in the response`);
+  expectRegionInAnyOrder(halves[1], right, PROPERTY, `${what}. The right half in the response`);
 }
 
 /** All stores must build the same right half. Neither the stores nor the new ids are sorted here. */

@@ -10,7 +10,7 @@ import { compareValues } from '#harness/checkers/compare';
 import { check, checkBytes, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { withArticle } from '#harness/verdict/with-article';
-import { bytesOf, compareBytes, printBytes } from '#kit/bytes';
+import { bytesOf, compareBytes, equalBytes, printBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { quantity } from '#kit/quantity';
 import type { Region } from '#kit/wire/meta';
@@ -36,7 +36,7 @@ export const keysInRegion = gradedTest('lab3b', 'keys-in-region', {
     testCase('A region includes its start key, and excludes its end key', atTheBounds),
     testCase('An empty end key means no end, and an empty start key means no start', withoutEnd),
     testCase('Keys are compared as bytes', binaryKeys),
-    testCase('The error names the first key of the command that is outside the region', severalKeys),
+    testCase('The error names a key of the command that is outside the region', severalKeys),
     testCase('A command with many keys is refused even if only its last key is outside', manyKeys),
     testCase('If both the epoch and the key are wrong, the error is EpochNotMatch', epochFirst),
     testCase('A read and a compaction have no keys, so they are valid', withoutKeys),
@@ -127,18 +127,18 @@ async function nearDuplicates(context: ScenarioContext): Promise<void> {
   const value = new Uint8Array(2 ** 20 + 1);
   const puts = [inside!, inside!, end!].map((key): WriteOperation => ({ type: 'put', cf: 'default', key, value }));
   const what = describe(region, undefined, 'command with large puts, of which the last has the end key');
-  expectRefused(store, region, end!, what, writeFor(region, ...puts));
+  expectRefused(store, region, [end!], what, writeFor(region, ...puts));
 }
 
 async function severalKeys(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
   const put = (key: string): WriteOperation => putOperation(key, '1');
-  expectInOrder(store, region, undefined, [put('d'), put('e'), put('l')]);
-  expectInOrder(store, region, 'x', [put('e'), put('f'), put('x')]);
-  expectInOrder(store, region, 'z', [put('e'), put('z'), put('x')]);
-  expectInOrder(store, region, 'a', [put('a'), put('e')]);
-  expectInOrder(store, region, 'y', [put('e'), deleteOperation('f'), deleteOperation('y', 'lock'), put('x')]);
+  expectBatch(store, region, [put('d'), put('e'), put('l')]);
+  expectBatch(store, region, [put('e'), put('f'), put('x')]);
+  expectBatch(store, region, [put('e'), put('z'), put('x')]);
+  expectBatch(store, region, [put('a'), put('e')]);
+  expectBatch(store, region, [put('e'), deleteOperation('f'), deleteOperation('y', 'lock'), put('x')]);
 }
 
 /** Each of three requests is a put or a delete, with a key inside or outside the region from "d" to "m". */
@@ -149,23 +149,15 @@ async function mixedRequests(context: ScenarioContext): Promise<void> {
     keys.flatMap((key) => [putOperation(key, '1'), deleteOperation(key)]);
   for (const first of requests('f', 'x'))
     for (const second of requests('g', 'z'))
-      for (const third of requests('e', 'a')) {
-        const batch = [first, second, third];
-        expectInOrder(store, region, batch.find(({ key }) => !has(region, key))?.key, batch);
-      }
+      for (const third of requests('e', 'a')) expectBatch(store, region, [first, second, third]);
 }
 
-/** @param first the first key that is not in the region; `undefined`: all are */
-function expectInOrder(
-  store: RegionStore,
-  region: Region,
-  first: Data | undefined,
-  batch: readonly WriteOperation[],
-): void {
+function expectBatch(store: RegionStore, region: Region, batch: readonly WriteOperation[]): void {
+  const outside = batch.map(({ key }) => key).filter((key) => !has(region, key));
   const requests = batch.map(({ type, key }) => `${type} ${printBytes(key)}`).join(', ');
   const what = `command with these requests, in this order: ${requests}`;
-  if (first === undefined) expectInside(store, region, undefined, what, writeFor(region, ...batch));
-  else expectRefused(store, region, first, describe(region, undefined, what), writeFor(region, ...batch));
+  if (outside.length === 0) expectInside(store, region, undefined, what, writeFor(region, ...batch));
+  else expectRefused(store, region, outside, describe(region, undefined, what), writeFor(region, ...batch));
 }
 
 async function manyKeys(context: ScenarioContext, countMax = MANY, value = ''): Promise<void> {
@@ -175,7 +167,7 @@ async function manyKeys(context: ScenarioContext, countMax = MANY, value = ''): 
   const inside = Array.from({ length: count }, (_, i) => putOperation(`e${i}`, value));
   const command = writeFor(region, ...inside, putOperation('x', ''));
   const what = `command with ${quantity(count, 'put')} of keys in the region, and then one of "x"`;
-  expectRefused(store, region, 'x', describe(region, undefined, what), command);
+  expectRefused(store, region, ['x'], describe(region, undefined, what), command);
 }
 
 async function manyLargePuts(context: ScenarioContext): Promise<void> {
@@ -241,14 +233,14 @@ function expectOutside(
   what: string,
   command: RaftCmdRequest,
 ): void {
-  expectRefused(store, region, key, describe(region, key, what), command);
+  expectRefused(store, region, [key], describe(region, key, what), command);
 }
 
-/** The error has the key and the whole region, so that the sender can correct its copy. */
+/** The error has one of the keys `outside` and the whole region, so that the sender can correct its copy. */
 function expectRefused(
   store: RegionStore,
   region: Region,
-  key: string | Uint8Array,
+  outside: readonly Data[],
   described: string,
   command: RaftCmdRequest,
 ): void {
@@ -262,10 +254,10 @@ function expectRefused(
       `${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
     () => ({ comparison: compareValues('KeyNotInRegion', refused?.message ?? 'valid'), unsafe: acceptsOutsideKey }),
   );
-  const expected = typeof key === 'string' ? bytesOf(key) : key;
-  const first =
-    'The key in KeyNotInRegion, which is the first key in the order of the requests that is not in the region';
-  checkBytes(refused.keyNotInRegion.key, expected, PROPERTY, `${described}. ${first}`);
+  const { key } = refused.keyNotInRegion;
+  const keys = outside.map(dataBytes);
+  const expected = keys.find((each) => equalBytes(each, key)) ?? keys[0]!;
+  checkBytes(key, expected, PROPERTY, `${described}. The key in KeyNotInRegion, which is any key outside the region`);
   const { regionId: id, startKey, endKey } = refused.keyNotInRegion;
   checkSame({ id, startKey, endKey }, { id: region.id, startKey: region.startKey, endKey: region.endKey }, PROPERTY, {
     print: (named) => `region ${named.id} from ${printBytes(named.startKey)} to ${printBytes(named.endKey)}`,

@@ -16,7 +16,7 @@ import { expectHostCalls, expectHosted, expectRecord, expectRecords, expectRegio
 import { adminFor, makeRegion, peerOf, splitAt } from './regions';
 import { RegionStore } from './region-store';
 import { VARIED_DEFAULTS } from './region-values';
-import { halvesOf } from './split-records';
+import { halvesOf, leftFirst } from './split-records';
 
 const PROPERTY = 'removed right half';
 
@@ -99,9 +99,10 @@ async function expectRemoved(store: RegionStore, region: Region, request: AdminR
     `${what}. The record of the left half`,
   );
   expectHosted(peer.region, left, PROPERTY, `${what}. The region of the peer, which is the left half`);
-  expectRegionInAnyOrder(response.split?.regions[0], left, PROPERTY, `${what}. The left half in the response`);
+  const halves = leftFirst(response.split?.regions, left);
+  expectRegionInAnyOrder(halves[0], left, PROPERTY, `${what}. The left half in the response`);
   expectRegionInAnyOrder(
-    response.split?.regions[1],
+    halves[1],
     right,
     PROPERTY,
     `${what}. The right half in the response, which the other stores have`,

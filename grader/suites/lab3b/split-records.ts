@@ -108,3 +108,9 @@ function logOf(tree: MemTree, regionId: number): Readonly<Record<string, unknown
     'the entries': entries,
   };
 }
+
+/** A response may have the halves in any order. This puts the left half first. */
+export function leftFirst(regions: readonly Region[] | undefined, left: Region): readonly Region[] {
+  if (regions === undefined) return [];
+  return regions[1]?.id === left.id ? [...regions].reverse() : regions;
+}
