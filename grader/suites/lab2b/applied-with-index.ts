@@ -24,6 +24,7 @@ import {
 } from './region-changed';
 import { APPLIED_STATE, expectIndex, expectNoReaders } from '#grader/scenarios/store/applied-state';
 import { deleteOperation, putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
+import { ONE_ANSWER } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { ScriptedStore, onNewStore } from '#grader/scenarios/store/scripted-store';
 import { hasHarmfulData, printDatum, readData, readRegion } from '#grader/scenarios/store/read-disk';
@@ -213,7 +214,7 @@ async function answersWhenApplied(context: ScenarioContext): Promise<void> {
     checkBytes(
       store.disk.tree.get('default', bytesOf('moon')),
       bytesOf('Io'),
-      APPLIED_STATE,
+      ONE_ANSWER,
       'A put of moon=Io was answered as done. A reader that is opened then, at "moon"',
       alwaysUnsafe,
     );
@@ -223,7 +224,7 @@ async function answersWhenApplied(context: ScenarioContext): Promise<void> {
     checkBytes(
       store.disk.tree.get('default', bytesOf('gone')),
       bytesOf('yes'),
-      APPLIED_STATE,
+      ONE_ANSWER,
       'A put of gone=yes was answered as done. A reader that is opened then, at "gone"',
       alwaysUnsafe,
     );
@@ -238,14 +239,20 @@ async function answersWhenApplied(context: ScenarioContext): Promise<void> {
   let advanced = 0;
   peer.raft.onAdvance = () => {
     advanced++;
-    expectIndex(store, peer, peer.raft.entries.length, 'advance was called for the ready');
+    const [expected, found] = [peer.raft.entries.length, readRegion(store.disk.tree, 1).applyState.appliedIndex];
+    check(
+      found >= expected,
+      'group commit',
+      () => `advance was called for the ready. Expected the applied index ${expected} on disk, found ${found}.`,
+    );
+    expectIndex(store, peer, expected, 'advance was called for the ready');
   };
   peer.raft.commit();
   await store.handle(peer);
   for (const callback of callbacks) callback.expectDone('its entry is committed and applied');
   check(
     equalValues(answered, [1, 2, 3]),
-    APPLIED_STATE,
+    ONE_ANSWER,
     () =>
       'Commands 1, 2 and 3 of one peer were applied in one round. ' +
       `Expected their answers in this order, found ${answered.join(', ') || 'none'}.`,
@@ -259,5 +266,9 @@ async function answersWhenApplied(context: ScenarioContext): Promise<void> {
       'after the batch is written, at "moon"',
     alwaysUnsafe,
   );
-  check(advanced === 1, APPLIED_STATE, () => `One ready was handled. Expected one call of advance, found ${advanced}.`);
+  check(
+    advanced === 1,
+    'group commit',
+    () => `One ready was handled. Expected one call of advance, found ${advanced}.`,
+  );
 }

@@ -45,7 +45,6 @@ export async function refusesWithEveryField(context: ScenarioContext): Promise<v
   const refused = propose(0, 'A read during a transfer');
   const refusal = refused.expectNotLeader('propose threw NotLeader');
   test.expect('In the answer during a transfer, notLeader.regionId', refusal.regionId, peer.regionId);
-  test.expect('In the answer during a transfer, the term', refused.last!.response.header?.currentTerm, term(12));
   refusesEachCommand(test, 'a leader during a transfer', peer.self);
   peer.raft.commit();
   await test.handle();

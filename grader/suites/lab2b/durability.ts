@@ -44,7 +44,7 @@ export const diskErrors = gradedTest('lab2b', 'disk-errors', {
   faults: ['disk error', 'crash', 'slow disk'],
   settings: CLUSTER_SETTINGS,
   references: REFERENCES,
-  docsAnchor: 'group-commit',
+  docsAnchor: 'durability',
   coveragePoints: ['a store crashed'],
   run: async (context) => void (await simulateCluster(context, { untilMs: 2_500 })),
 });

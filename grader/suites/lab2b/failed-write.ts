@@ -4,12 +4,10 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/suites/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import type { Property } from '#harness/verdict/property';
 import { TypeKVError } from '#kit/errors';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-import { APPLIED_STATE } from '#grader/scenarios/store/applied-state';
 import { putOperation, writeRequest } from '#grader/scenarios/store/commands';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import { type RecordedWrite, changesData } from '#grader/scenarios/store/recorded-engine';
@@ -88,13 +86,13 @@ async function failsOnce(context: ScenarioContext, { what, which, isLarge }: Fai
     peer,
     writeRequest({ type: 'put', cf: 'default', key: bytesOf('moon'), value }),
     'The put',
-    APPLIED_STATE,
+    'write failed',
   );
   const lost = store.propose(
     peer,
     writeRequest(putOperation('moon', 'lost')),
     'A put that another leader overwrites',
-    APPLIED_STATE,
+    'write failed',
   );
   await store.handle(peer);
   // Let another leader overwrite entry 2. The apply batch that fails then decides both commands: the first succeeded,
@@ -113,14 +111,12 @@ async function failsOnce(context: ScenarioContext, { what, which, isLarge }: Fai
   await store.expectFailure(error, peer);
   const later = store.engine.writes.length - failedAt;
   check(later === 0, 'write failed', () => `Once, ${what} failed. Expected no write after that, found ${later}.`);
-  const expectNoAdvance = (when: keyof typeof advanced, property: Property): void =>
+  for (const [when, calls] of Object.entries(advanced))
     check(
-      advanced[when] === 0,
-      property,
-      () => `Once, ${what} failed. Expected no call of advance ${when} that write, found ${advanced[when]}.`,
+      calls === 0,
+      'write failed',
+      () => `Once, ${what} failed. Expected no call of advance ${when} that write, found ${calls}.`,
     );
-  expectNoAdvance('before', 'group commit');
-  expectNoAdvance('after', 'write failed');
   callback.expectNothingYet(`${what} failed`, 'done');
   lost.expectNothingYet(`${what} failed`, 'refused');
 }

@@ -11,8 +11,8 @@ export const oneStore = gradedTest('lab2b', 'one-store', {
   references: paper('section 5.3'),
   docsAnchor: 'requests',
   async run(context) {
-    // From here on, checkers watch every write to the disk and every answer: see docs/lab2b.md#properties. So the test
-    // can fail at any step, even during the first election, and even if all results below are right.
+    // From here on, checkers watch every write to the disk and every answer. So the test can fail at any step,
+    // even during the first election, and even if all results below are right.
     const group = await startCluster(context, { stores: 1 });
     const client = new LeaderClient(context, group);
     await client.expectGet('moon', undefined);

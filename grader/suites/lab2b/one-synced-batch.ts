@@ -10,7 +10,6 @@ import { unknownRegion } from '#kit/store/region';
 import { type Message, MessageType } from '#kit/wire/raft';
 import { quantity } from '#kit/quantity';
 
-import { APPLIED_STATE } from '#grader/scenarios/store/applied-state';
 import { encodeWriteCommand, putOperation, writeRequest } from '#grader/scenarios/store/commands';
 import type { FakeCallback } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
@@ -284,7 +283,7 @@ async function failToPersist(context: ScenarioContext): Promise<void> {
 }
 
 async function failToApply(context: ScenarioContext): Promise<void> {
-  const { callbacks } = await failWhen(context, changesData, APPLIED_STATE);
+  const { callbacks } = await failWhen(context, changesData, 'write failed');
   for (const callback of callbacks) callback.expectNothingYet('the write that applies it failed', 'done');
 }
 

@@ -7,6 +7,7 @@ import { AdminCmdType, type Request } from '#kit/wire/raft-command';
 
 import { APPLIED_STATE, expectIndex, expectNoReaders } from '#grader/scenarios/store/applied-state';
 import { COMPACT, header, putOperation, readRequest, writeRequest } from '#grader/scenarios/store/commands';
+import { ONE_ANSWER } from '#grader/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/scenarios/store/fake-peer';
 import type { ScriptedStore } from '#grader/scenarios/store/scripted-store';
 import { alwaysUnsafe } from '#harness/verdict/cause';
@@ -21,29 +22,18 @@ const CHANGED = RegionError.create({ message: 'the region has changed', epochNot
 export async function refusedWhenApplied(store: ScriptedStore): Promise<void> {
   const peer = new FakePeer(1);
   peer.raft.lead(3);
-  const first = store.propose(
-    peer,
-    writeRequest(putOperation('moon', 'Io')),
-    'The put before the change',
-    APPLIED_STATE,
-  );
+  const first = store.propose(peer, writeRequest(putOperation('moon', 'Io')), 'The put before the change');
   const refused = [
     store.propose(
       peer,
       writeRequest(putOperation('moon', 'Europa'), putOperation('planet', 'Mars')),
       'The puts after the change',
-      APPLIED_STATE,
     ),
-    store.propose(peer, readRequest(), 'The read after the change', APPLIED_STATE),
-    store.propose(peer, adminCommand(header(), COMPACT), 'The admin command after the change', APPLIED_STATE),
+    store.propose(peer, readRequest(), 'The read after the change'),
+    store.propose(peer, adminCommand(header(), COMPACT), 'The admin command after the change'),
   ];
-  const last = store.propose(
-    peer,
-    writeRequest(putOperation('star', 'Sirius')),
-    'The put that names the new region',
-    APPLIED_STATE,
-  );
-  refused.push(store.propose(peer, writeRequest(putOperation('star', 'Vega')), 'The last put', APPLIED_STATE));
+  const last = store.propose(peer, writeRequest(putOperation('star', 'Sirius')), 'The put that names the new region');
+  refused.push(store.propose(peer, writeRequest(putOperation('star', 'Vega')), 'The last put'));
   const isAllowed = ({ put }: Request): boolean =>
     ['Io', 'Sirius'].some((text) => put !== undefined && equalBytes(put.value, bytesOf(text)));
   peer.onCheck = ({ requests }) => (requests.some(isAllowed) ? undefined : CHANGED);
@@ -58,10 +48,6 @@ export async function refusedWhenApplied(store: ScriptedStore): Promise<void> {
   await store.handle(peer);
   peer.raft.commit();
   await store.handle(peer);
-  first.expectDone('checkApply returned no error for it');
-  for (const callback of refused) callback.expectError('epochNotMatch', 'checkApply returned this error');
-  last.expectDone('checkApply returned no error for it');
-  expectNoReaders(store, 'A read was applied for which checkApply returned an error');
   expectIndex(
     store,
     peer,
@@ -79,6 +65,10 @@ export async function refusedWhenApplied(store: ScriptedStore): Promise<void> {
       alwaysUnsafe,
     );
   }
+  first.expectDone('checkApply returned no error for it');
+  for (const callback of refused) callback.expectError('epochNotMatch', 'checkApply returned this error');
+  last.expectDone('checkApply returned no error for it');
+  expectNoReaders(store, 'A read was applied for which checkApply returned an error');
 }
 
 /** An admin command changes the region, and a put follows it in the same ready: it is checked in the changed region. */
@@ -177,7 +167,9 @@ export async function afterWriteInOrder(store: ScriptedStore): Promise<void> {
   await store.handle(peer);
   peer.raft.commit();
   await store.handle(peer);
-  checkSame(steps, [putAnswer, onDisk, adminAnswer], APPLIED_STATE, {
+  // If afterWrite itself is right, the mistake is in the answers.
+  const property = steps.filter((step) => step === onDisk).length === 1 ? ONE_ANSWER : APPLIED_STATE;
+  checkSame(steps, [putAnswer, onDisk, adminAnswer], property, {
     print: (all) => all.join('; ') || 'nothing',
     message: (expected, found) =>
       `The result of applyAdmin for entry 3 had an afterWrite. Expected in this order: ${expected}. Found: ${found}.`,

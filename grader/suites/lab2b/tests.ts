@@ -1,6 +1,7 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
 
 import { appliedWithIndex } from './applied-with-index';
+import { applyCommittedAlone } from './apply-committed';
 import { basicRequests } from './basic-requests';
 import { completeAnswers } from './complete-answers';
 import { deposedLeader } from './deposed-leader';
@@ -19,7 +20,7 @@ import { sameCommandTwice } from './same-command-twice';
 import { allFaults, answersAfterHealing, crashes, partitions, steadyClients, unreliableNetwork } from './simulations';
 import { slowDisk } from './slow-disk';
 
-export const earlyChecks: readonly GradedTest[] = [persistReadyAlone];
+export const earlyChecks: readonly GradedTest[] = [persistReadyAlone, applyCommittedAlone];
 
 /** lab2b: 35 points. The tests that call one function or send one request come first. */
 export const tests: readonly GradedTest[] = [

@@ -12,20 +12,9 @@ import type { FakeRegionPeer } from './fake-region-peer';
 import type { ModelState } from './region-model';
 import { leftFirst } from './split-records';
 
-/**
- * Checks an answer that was given without proposing an entry.
- * @param term the peer's term when the command arrived
- */
-export function expectAnswerOf({ region }: FakeRegionPeer, term: number, { what, last }: FakeCallback): void {
-  const { currentTerm, error } = last?.response.header ?? {};
-  if (last === undefined) return;
-  check(
-    currentTerm === term,
-    'region changes',
-    () =>
-      `${what} was answered at once, by a peer in term ${term}. ` +
-      `Expected this term as the currentTerm of the answer, found ${currentTerm}.`,
-  );
+/** Checks an answer that was given without proposing an entry. It may have any term, because no caller reads that. */
+export function expectAnswerOf({ region }: FakeRegionPeer, { what, last }: FakeCallback): void {
+  const error = last?.response.header?.error;
   const regionId = error?.notLeader?.regionId ?? region.id;
   check(
     regionId === region.id,

@@ -148,14 +148,13 @@ export class RegionStore {
       proposeSplit: () => code.load('#labs/lab3b/split').proposeSplit,
       transferLeader: () => code.load('#labs/lab3b/transfer-leader').transferLeader,
     };
-    const { term } = peer.raft;
     const checkBytes = share({ 'peer.region': peer.region, command });
     const before = peer.raft.entries.length;
     functions[name]()(peer.view, command, callback.view());
     callback.mayTakeEffect = peer.raft.entries.length > before;
     checkBytes(name);
     notes.returned([peer], name);
-    expectAnswerOf(peer, term, callback);
+    expectAnswerOf(peer, callback);
     return callback;
   }
 

@@ -48,8 +48,8 @@ const ANSWERS_REFUSAL: Clause = {
   hint: 'Raft refuses a proposal by throwing an error. Which answer does the sender need for this error?',
 };
 const FILLS_ANSWER: Clause = {
-  broken: 'answered with the wrong term or region id',
-  hint: "Where do you get the peer's current term and its region's id?",
+  broken: 'answered with the wrong region id',
+  hint: "Where do you get the id of the peer's region?",
 };
 const STARTS_NO_TRANSFER: Clause = {
   broken: 'started a leader transfer, although this command needs no transfer',
@@ -162,10 +162,7 @@ export class Proposing {
       proposals: [this.waiting, peer.proposals.map(showPosition)],
     });
     const notLeader = response?.header?.error?.notLeader;
-    call.expect(FILLS_ANSWER, {
-      currentTerm: [this.term, response?.header?.currentTerm],
-      ...(notLeader && { regionId: [peer.regionId, notLeader.regionId] }),
-    });
+    if (notLeader) call.expect(FILLS_ANSWER, { regionId: [peer.regionId, notLeader.regionId] });
   }
 
   /** Checks that the command went to this method of Raft, and now waits for its entry unless Raft has refused it. */
