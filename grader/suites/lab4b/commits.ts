@@ -156,7 +156,7 @@ export const commitRepeated = gradedTest('lab4b', 'commit-repeated', {
   settings: DATA_SETTINGS,
   recordsName: true,
   references: REFERENCES,
-  docsAnchor: 'repeated-requests',
+  docsAnchor: 'commit',
   async run(context) {
     const data = new RunData(context);
     const [a, b, c, d] = [data.key('a'), data.key('b'), data.key('c'), data.key('d')];

@@ -189,7 +189,7 @@ async function someKeysFail(context: ScenarioContext): Promise<void> {
   const lock = { primary: bytesOf('b'), startTimestamp: 3n, ttlMs: 3000, kind: WriteKind.Put };
   const errors = [locked(bytesOf('b'), lock), conflict('d', 7n, 9n)];
   const all = ['a', 'b', 'c', 'd', 'e', 'f'].map((key) => put(key, 'new'));
-  // Also accepted, here and below: only the first error, or only the first conflict.
+  // Also accepted, here and below: the errors in any order, or any one of them.
   await region.expectPrewriteRefused(prewriteOf(7n, all), errors, 'all or nothing');
   await region.expectPrewriteRefused(
     prewriteOf(7n, [...all].reverse(), { primary: 'a' }),
@@ -205,7 +205,7 @@ async function manyKeysFail(context: ScenarioContext): Promise<void> {
   const rollbacks = names.map((key) => rolledBack(key, 9n));
   const many = await CheckedRegion.start(context, rollbacks);
   const conflicts = names.map((key) => conflict(key, 7n, 9n));
-  // Also accepted: only the first error, or a success, because the records are rollbacks of other transactions.
+  // Also accepted: any one error, or a success, because the records are rollbacks of other transactions.
   await many.expectPrewriteRefused(prewriteOf(7n, names.map(remove)), conflicts, 'all or nothing');
 }
 
@@ -215,7 +215,7 @@ async function similarKeysFail(context: ScenarioContext): Promise<void> {
   const rollbacks = keys.map((key, i) => rolledBack(key, BigInt(10 + i)));
   const similar = await CheckedRegion.start(context, rollbacks);
   const ofEachKey = keys.map((key, i) => conflict(key, 7n, BigInt(10 + i)));
-  // Also accepted: only the first error, or a success, because the records are rollbacks of other transactions.
+  // Also accepted: any one error, or a success, because the records are rollbacks of other transactions.
   await similar.expectPrewriteRefused(prewriteOf(7n, keys.map(remove)), ofEachKey, 'all or nothing');
 }
 
