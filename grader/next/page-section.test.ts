@@ -38,12 +38,12 @@ Nothing.
 </details>
 `;
 
-test('a section has its heading, its anchor, its first paragraph, and the first hint about it, without marks', () => {
+test('a section has its heading, its anchor, its first paragraphs, and the first hint about it, without marks', () => {
   expect(findSection(PAGE, 'group-commit', { topics: ['group commit'] })).toEqual({
     heading: 'Group commit',
     anchor: 'group-commit',
     task: undefined,
-    quote: 'A round must handle all peers with work.',
+    quote: 'A round must handle all peers with work.\nMore.',
     hint: 'Which one?',
     hints: ['Which one?', 'Nothing.'],
   });

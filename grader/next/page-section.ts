@@ -97,21 +97,30 @@ export function codeIn(blocks: readonly Block[]): readonly string[] {
   return blocks.flatMap(({ code }) => code);
 }
 
-/** The maximum length of a quoted list, in characters. The user reads longer lists on the page. */
+/** The maximum length of a quote of several blocks, in characters. The user reads the rest on the page. */
 const LIST_MAX = 700;
 
 /**
  * A section of a lesson begins with its idea, and then lists its rules with bullets. After a failure the rules help
- * more, so we quote as many as fit. A section without such a list, or of an own lab, gives its first paragraph.
+ * more, so we quote as many as fit. A section of an own lab has any form, and gives its first paragraph.
  */
 function quoteOf(blocks: readonly Block[], isOwnLab: boolean): string {
   const isRule = (block: Block | undefined): boolean => block?.kind === 'item' && block.prefix.endsWith('- ');
   // A list may continue the sentence that introduces it.
   const rules = blocks.filter((block, i) => isRule(block) || (block.text.endsWith(':') && isRule(blocks[i + 1])));
-  if (isOwnLab || rules.length === 0) return firstParagraph(blocks);
+  if (isOwnLab) return firstParagraph(blocks);
+  if (rules.length === 0) return ideaAndRule(blocks) ?? firstParagraph(blocks);
   const last = rules.findLastIndex((rule, i) => isRule(rule) && plainText(rules.slice(0, i + 1)).length <= LIST_MAX);
   const quoted = rules.slice(0, Math.max(last, rules.findIndex(isRule)) + 1);
   return quoted.length === rules.length ? plainText(quoted) : `${plainText(quoted)}\nThe section has more rules.`;
+}
+
+/** A section with a single rule has no list, and states that rule in its second paragraph. */
+function ideaAndRule(blocks: readonly Block[]): string | undefined {
+  const both = blocks.slice(0, 2);
+  const text = plainText(both);
+  const isProse = both.every((block) => block.kind === 'paragraph' && block.text.endsWith('.'));
+  return isProse && text.length <= LIST_MAX ? text : undefined;
 }
 
 function firstParagraph(blocks: readonly Block[]): string {

@@ -54,7 +54,8 @@
     // there, so near the end of the page this line moves down.
     const top = parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop) + 8;
     const line = Math.max(top, Math.min(top + scrollY, innerHeight - 4 * left));
-    const link = links[headings.findLastIndex((each) => each && each.getBoundingClientRect().top <= line)];
+    const link =
+      links[headings.findLastIndex((each) => each?.offsetParent && each.getBoundingClientRect().top <= line)];
     if (link === current) return;
     current?.removeAttribute('aria-current');
     current = link;
