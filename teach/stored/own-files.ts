@@ -27,7 +27,8 @@ export class FileHashes {
   ) {}
 
   /** Call it before you write or remove these paths. It moves the staff's files aside, and forgets the hashes. */
-  release(paths: readonly string[], hashes = this.read()): void {
+  release(paths: readonly string[]): void {
+    const hashes = this.read();
     for (const path of paths) if (!this.isOwn(path, hashes[path])) moveAside(join(this.out, path));
     const others = Object.entries(hashes).filter(([path]) => !paths.includes(path));
     if (others.length < Object.keys(hashes).length) writeWhole(this.recordFile, asJson(Object.fromEntries(others)));

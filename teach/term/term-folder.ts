@@ -37,7 +37,7 @@ export function writeTerm(out: string, { table, groups, gradebooks }: Term): Wri
   const record = readStoredText(join(out, WRITTEN), 'name a new folder') ?? '';
   const earlier = [...VIEWS, ...(record.match(WRITTEN_PATH) ?? [])];
   const own = new FileHashes(out);
-  own.release(earlier, hashesInList(record));
+  own.release(earlier);
   for (const path of earlier) removeIfExists(join(out, path));
   const write = (path: string, content: string): void => {
     makeFolder(dirname(join(out, path)));
@@ -69,11 +69,4 @@ export function writeTerm(out: string, { table, groups, gradebooks }: Term): Wri
   write(WRITTEN, paths.join('\n'));
   own.record([...VIEWS, ...paths]);
   return written;
-}
-
-/** An earlier version ended the list with the hashes of the views and of the listed files. */
-function hashesInList(list: string): Record<string, string> | undefined {
-  const paths = [...VIEWS, ...list.split('\n')];
-  const entries = list.match(/^[\da-f]{64}$/gm)?.map((hash, i) => [paths[i]!, hash] as const);
-  return entries && Object.fromEntries(entries);
 }

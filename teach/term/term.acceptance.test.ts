@@ -1,5 +1,4 @@
 /** Goal: a score of the term is right, or it is a reported gap. Method: small classes, graded by a fake queue. */
-import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -55,22 +54,9 @@ test('the example of docs/course-file.md gives the scores of the page, also in t
   ]);
 });
 
-/** Gives the folder of the term the record of an earlier version. */
-function recordInList(hasHashes: boolean): void {
-  const list = sample.text('term/.written').split('\n');
-  const hashes = ['term.csv', 'index.html', ...list].map((path) =>
-    createHash('sha256')
-      .update(sample.bytes(`term/${path}`))
-      .digest('hex'),
-  );
-  sample.write({ 'term/.written': [...list, ...(hasHashes ? hashes : [])].join('\n') });
-  removeFile(join(sample.path, 'term/.hashes.json'));
-}
-
 test.each<[string, () => unknown]>([
   ['this version', () => {}],
-  ['a version with the hashes in its list', () => recordInList(true)],
-  ['a release, once this version has run', () => [recordInList(false), sample.term()]],
+  ['a release, once this version has run', () => [removeFile(join(sample.path, 'term/.hashes.json')), sample.term()]],
 ])('in a folder of %s, a file that the staff has edited is moved aside and named, and no other', async (_, age) => {
   course();
   await sample.gradeUploads('a', [{ by: 'ada', at: march(9) }]);
