@@ -11,6 +11,12 @@ import { tasksOfCourse } from './tasks';
 const { parts, tests } = select({ parts: ['lab1', 'lab2', 'lab3', 'lab4'], includesEarlyChecks: true }, EDITION);
 const mutants = findMutants();
 
+test('a task with only early checks prepares the next task that has points', () => {
+  const ofPart = tasksOfCourse(parts, tests, EDITION).filter(({ part }) => part.name === 'lab2b');
+  const third = 'lab2b, Task 3: handling readies';
+  expect(ofPart.slice(0, 3).map(({ prepares }) => prepares?.title)).toEqual([third, third, undefined]);
+});
+
 test('if a later task of its part kills a mutant in the file of a task, that task says what is tested later', () => {
   const silent = tasksOfCourse(parts, tests, EDITION).filter(({ part, tests: [first], testedLater }) => {
     if (testedLater !== undefined) return false;

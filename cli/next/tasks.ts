@@ -14,8 +14,8 @@ export interface Task {
   /** The lesson's paragraph `Tested later: …`, about the mistakes that can remain when these tests pass. */
   readonly testedLater?: string | undefined;
   /**
-   * The following task, if this one has only early checks. They only prepare that task: if it passes, the solution does
-   * their work in another function. Missing if `--test` has chosen only some tests of the part.
+   * The next task with points, if this one has only early checks. They only prepare that task: if it passes, the
+   * solution does their work in another function. Missing if `--test` has chosen only some tests of the part.
    */
   readonly prepares?: Task | undefined;
 }
@@ -34,10 +34,9 @@ export function tasksOfCourse(
     });
     const selected = new Set(ofPart.map(({ test }) => test.id));
     const isWholePart = testsOf(part, course).every(({ id, kind }) => kind === 'real' || selected.has(id));
+    const hasPoints = (task: Task): boolean => task.tests.some(({ test }) => !isEarlyCheck(test, course));
     return tasks.map((task, i) =>
-      isWholePart && task.tests.every(({ test }) => isEarlyCheck(test, course))
-        ? { ...task, prepares: tasks[i + 1] }
-        : task,
+      isWholePart && !hasPoints(task) ? { ...task, prepares: tasks.slice(i + 1).find(hasPoints) } : task,
     );
   });
 }
