@@ -21,7 +21,6 @@ export function missingLayers(page: string, part: string, tests: readonly Test[]
     number,
     number,
   ];
-  if (page.includes('\n## The contract\n')) return [];
   if (!(0 <= tasks && tasks < hints && hints < questions))
     return [{ problem: 'lacks a layer', action: `add "${FIRST_TASK}", "${HINTS}" and "${QUESTIONS}", in this order` }];
   const findings = problemsOfTasks(page, part, tests);

@@ -25,8 +25,8 @@ declare module '#harness/verdict/property' {
 /** Failures that no check reports, such as kinds of crashes. They have a name in place of a property. */
 const OF_ANY_TEST: PropertyRecords = {
   assertion: explainedAt({
-    lab2b: 'lab2b#applying',
-    lab2c: 'lab2b#applying',
+    lab2b: 'lab2b#how-to-read-a-failure',
+    lab2c: 'lab2b#how-to-read-a-failure',
     lab3b: 'lab3b#linearizability',
     lab3c: 'lab3c#convergence',
   }),

@@ -46,7 +46,7 @@ export const LAB1 = {
   }),
   delete: explainedAt('lab1#requests', { topic: 'written' }),
   durability: explainedAt(
-    { lab1: 'lab1#durability', ...inLab2a('lab2ab#a-committed-entry-disappears'), lab7a: 'lab7a#crashes' },
+    { lab1: 'lab1#durability', ...inLab2a('lab2ab#commit'), lab7a: 'lab7a#crashes' },
     { topic: 'written', headline: 'A saved write must survive a crash.' },
   ),
   gRPC: explainedAt('lab1#grpc'),

@@ -1,12 +1,15 @@
 import { type PropertyRecords, explainedAt, inLab2a, ofRaft } from '#grader/catalogue/property-record';
 
+/** Students write the functions that read the log in lab2aa, and the others in lab2ab. */
+const LOG = { ...inLab2a('lab2ab#log'), lab2aa: 'lab2aa#reading-the-log' } as const;
+
 export const LAB2 = {
   commit: explainedAt(ofRaft('lab2ab#commit'), { topic: 'commit' }),
   'elected by a majority': explainedAt(ofRaft('lab2aa#votes'), {
     topic: 'election',
     headline: 'A leader needs the votes of a majority.',
   }),
-  'election safety': explainedAt(ofRaft('lab2aa#two-leaders-in-one-term'), {
+  'election safety': explainedAt(ofRaft('lab2aa#votes'), {
     topic: 'election',
     headline: 'A term must have at most one leader.',
   }),
@@ -17,13 +20,13 @@ export const LAB2 = {
   }),
   // Wrong votes or commits would be reported under their own properties first. So a violation of leader completeness
   // means that an entry was lost from a log.
-  'leader completeness': explainedAt(ofRaft('lab2ab#a-committed-entry-disappears'), {
+  'leader completeness': explainedAt(ofRaft('lab2ab#commit'), {
     topic: 'log',
     headline: 'A leader must have every committed entry.',
   }),
   'log matching': explainedAt(ofRaft('lab2ab#conflicts'), { topic: 'log' }),
   'messages unchanged': explainedAt('lab2ab#log', { concern: 'sharing' }),
-  'monotonic commit index': explainedAt(ofRaft('lab2ab#commit'), {
+  'monotonic commit index': explainedAt(ofRaft('lab2ab#log'), {
     topic: 'commit',
     headline: 'The commit index must never decrease.',
   }),
@@ -58,8 +61,8 @@ export const LAB2 = {
   'elected leader': explainedAt('lab2aa#votes', { topic: 'election', level: 'liveness' }),
   elections: explainedAt('lab2aa#votes', { topic: 'election' }),
   heartbeats: explainedAt('lab2aa#heartbeats', { topic: 'heartbeats' }),
-  log: explainedAt('lab2ab#log', { topic: 'log' }),
-  'log window': explainedAt('lab2ab#log', { topic: 'log' }),
+  log: explainedAt(LOG, { topic: 'log' }),
+  'log window': explainedAt(LOG, { topic: 'log' }),
   messages: explainedAt(
     { ...inLab2a('lab2ab#pipelining'), lab7b: 'lab7b#messages' },
     { topic: 'flow', concern: 'speed' },

@@ -37,9 +37,7 @@ function knownTo(page: string, text: string): Known {
   const ofPage = parts.filter((part) => part.page === page).flatMap((part) => testsOf(part, EDITION));
   const tasks = tasksOn(text);
   return {
-    tasks: new Map(
-      text.includes('## The contract') ? [] : ofPage.map(({ id }) => [id, tasks[taskOf(text, id, ofPage)]!]),
-    ),
+    tasks: new Map(ofPage.map(({ id }) => [id, tasks[taskOf(text, id, ofPage)]!])),
     tests: new Set(CATALOGUE.filter(({ part }) => parts.some(({ name }) => name === part)).map(({ id }) => id)),
     kills: Object.fromEntries(KILLS.filter(([id]) => parts.some(({ folder }) => id.startsWith(`${folder}/`)))),
   };

@@ -31,8 +31,8 @@ test('each task of a lesson is in the playground, with all its text up to the ne
     .flatMap(({ file, tokens }) => {
       const withoutFigures = tokens.filter(({ type }) => type !== 'container_simulation_open');
       const page = pages.markdown.renderer.render(withoutFigures, pages.markdown.options, {});
-      const sections = page.matchAll(/<(h[23]) id="(task-\d[^"]*)".*?<\/\1>(.*?)(?=<h2 |<\1 )/gs);
-      return [...sections].map(([, , anchor, html]) => [`${outputPath(file)}#${anchor}`, html!.trim()] as const);
+      const sections = page.matchAll(/<h2 id="(task-\d[^"]*)".*?<\/h2>(.*?)(?=<h2 )/gs);
+      return [...sections].map(([, anchor, html]) => [`${outputPath(file)}#${anchor}`, html!.trim()] as const);
     });
   const shown = Object.values(tasks).flatMap((ofPart) =>
     ofPart.map(({ address, html }) => [address, html.replaceAll(FIGURE_LINK, '').trim()]),
