@@ -9,7 +9,8 @@ import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-d
 
 const UNTIL_MS = 2_500;
 
-type Definition = Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'faults' | 'coveragePoints'>;
+type Definition = Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'faults' | 'coveragePoints'> &
+  Partial<Pick<SimulatedTest, 'docsAnchor'>>;
 
 function linearizabilityTest(
   name: string,
@@ -20,9 +21,9 @@ function linearizabilityTest(
     ...STORE_DEFAULTS,
     method: 'simulation',
     settings: CLUSTER_SETTINGS,
+    docsAnchor: 'linearizability',
     ...definition,
     references: LINEARIZABILITY,
-    docsAnchor: 'linearizability',
     run: async (context) => void (await simulateCluster(context, { untilMs: UNTIL_MS, ...run })),
   });
 }
@@ -33,6 +34,8 @@ export const steadyClients = linearizabilityTest('steady-clients', {
   seeds: 4,
   faults: [],
   coveragePoints: [],
+  // The section "Linearizability" is in a later task than this test, so link to the rule for reads.
+  docsAnchor: 'partitioned-leaders',
 });
 
 export const unreliableNetwork = linearizabilityTest(
