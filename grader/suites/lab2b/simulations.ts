@@ -9,8 +9,7 @@ import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/scenarios/store/store-d
 
 const UNTIL_MS = 2_500;
 
-type Definition = Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'faults' | 'coveragePoints'> &
-  Partial<Pick<SimulatedTest, 'docsAnchor'>>;
+type Definition = Pick<SimulatedTest, 'title' | 'points' | 'seeds' | 'faults' | 'coveragePoints'>;
 
 function linearizabilityTest(
   name: string,
@@ -21,9 +20,9 @@ function linearizabilityTest(
     ...STORE_DEFAULTS,
     method: 'simulation',
     settings: CLUSTER_SETTINGS,
-    docsAnchor: 'linearizability',
     ...definition,
     references: LINEARIZABILITY,
+    docsAnchor: 'linearizability',
     run: async (context) => void (await simulateCluster(context, { untilMs: UNTIL_MS, ...run })),
   });
 }
@@ -34,8 +33,6 @@ export const steadyClients = linearizabilityTest('steady-clients', {
   seeds: 4,
   faults: [],
   coveragePoints: [],
-  // The section "Linearizability" is in a later task than this test, so link to the rule for reads.
-  docsAnchor: 'partitioned-leaders',
 });
 
 export const unreliableNetwork = linearizabilityTest(
