@@ -14,7 +14,7 @@ import { TYPEKV_OF_CHECKOUT, UserFolder } from './testing/user-folder';
 
 const user = new UserFolder(mkdtempSync(join(tmpdir(), 'typekv-page-names-')));
 const project = user.folder('my-kv');
-const GONE = testSource('gone', "section: 'The contract'", "throw new Error('wrong value');");
+const GONE = "section: 'The contract'";
 let warningsOfPack: string;
 
 async function typekv(words: string): Promise<string> {
@@ -29,10 +29,10 @@ beforeAll(async () => {
     ...lab,
     'course.yml': lab['course.yml']!.replace('a: { parts', `${assignments} { parts`),
     'add-one/lab.md': `${lab['add-one/lab.md']!}\n[The idea](lab1.md#the-idea)\n`,
-    'gone.ts': GONE,
+    'gone.ts': testSource('gone', GONE),
   });
   const packed = await user.run(`${TYPEKV_OF_CHECKOUT} pack --course course/course.yml --out typekv.tgz`);
-  if (packed.status !== 0) throw new Error(packed.stderr);
+  if (packed.status !== 0) throw new Error(packed.stdout + packed.stderr);
   warningsOfPack = packed.stderr;
   await project.folder('node_modules').folder('typekv').output('tar xzf ../../../typekv.tgz --strip-components=1');
   symlinkSync(join(PROJECT_ROOT, 'node_modules'), join(user.path, 'node_modules'));
@@ -81,7 +81,10 @@ test('no message, report or results file about a broken rule of the course has t
 });
 
 test("a student's own test may name a heading that is gone, and its failure leads to the page", async () => {
-  project.write('labs/lab1/gone.test.ts', GONE);
+  project.write(
+    'labs/lab1/gone.test.ts',
+    testSource('mine', GONE, "check('Sums', { what: 'x', expected: 1, found: 2 });"),
+  );
   const output = await typekv('grade --file labs/lab1/gone.test.ts --no-type-check --workers 1');
   expect(output).toMatch(/^Warning: .*'the-contract'/m);
   expect(output).toContain('npx typekv docs lab1#lab1-standalonekv');
