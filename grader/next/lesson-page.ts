@@ -19,8 +19,8 @@ export function findPageWith(anchor: string, part: CoursePart): string | undefin
  * Says that no page has the section which a test of an instructor or a student names. It is the end of a sentence that
  * begins with the test. The result is empty if the section exists.
  *
- * @returns a `problem` for an own lab, whose author writes both the test and the page. For a part of TypeKV it is only a
- *   `warning`, because our headings change between releases
+ * @returns a `problem` for an own lab, whose author writes both the test and the page. For a part of TypeKV it is
+ *   only a `warning`, because our headings change between releases
  */
 export function checkSection(
   { part: name, docsAnchor }: GradedTest,

@@ -2,8 +2,8 @@
 export const PAGE_PATH = /(?<![\w/])docs\/([\w-]+)\.md/g;
 
 /**
- * Replaces the paths of pages in a text with the commands that open them: `npx typekv docs lab1#durability`. A student's
- * project has no folder `docs/`, and a file that we write may be read there even if a checkout wrote it.
+ * Replaces the paths of pages in a text with the commands that open them: `npx typekv docs lab1#durability`. A
+ * student's project has no folder `docs/`, and a file that we write may be read there even if a checkout wrote it.
  */
 export function withDocsCommands(text: string): string {
   return text.replaceAll(PAGE_PATH, 'npx typekv docs $1');

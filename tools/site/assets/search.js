@@ -7,9 +7,11 @@
  * @typedef {{ address: string, page: string, section: string, excerpt: string }} Result
  * @typedef {(text: string, currentPage: string) => Result[]} Find
  *
+ * @typedef {{ index: AsPlainObject, options: Options, tests: Record<string, Result>, ofLabs?: object[] }} SearchData
+ *
  * @typedef {object} SearchScripts The globals that the scripts of the search define.
  * @property {typeof MiniSearch} MiniSearch
- * @property {{ index: AsPlainObject, options: Options, tests: Record<string, Result>, ofLabs?: object[] }} TYPEKV_SEARCH
+ * @property {SearchData} TYPEKV_SEARCH
  * @property {Find} TYPEKV_FIND
  */
 (() => {
@@ -19,9 +21,9 @@
   index.addAll(ofLabs);
 
   /**
-   * The name or the id of a test finds its task first. If several parts have the name, the one on the current page comes
-   * before the others. A single word such as `snapshots` is more often meant as a term, so the section that explains it
-   * stays first, unless the current page has a test of that name.
+   * The name or the id of a test finds its task first. If several parts have the name, the one on the current page
+   * comes before the others. A single word such as `snapshots` is more often meant as a term, so the section that
+   * explains it stays first, unless the current page has a test of that name.
    */
   scripts.TYPEKV_FIND = (text, currentPage) => {
     const name = text.toLowerCase();

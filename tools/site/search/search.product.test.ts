@@ -55,7 +55,7 @@ test('the id of each test finds its task first, and so does its name on the page
   expect(TESTS.filter(({ name, page, task }) => search(name, page)[0] !== task)).toEqual([]);
 });
 
-test('on other pages, a name of several words finds the tasks of all its tests first, in the order of the course', () => {
+test('on other pages, a name of several words finds the tasks of all its tests first, in their order', () => {
   for (const { name } of TESTS.filter((test) => test.name.includes('-'))) {
     const tasks = TESTS.filter((test) => test.name === name).map(({ task }) => task);
     expect([name, search(name).slice(0, tasks.length)]).toEqual([name, tasks]);
