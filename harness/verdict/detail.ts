@@ -3,7 +3,6 @@
  * that it costs few points, and does not end a run that would find a worse mistake. An unexpected refusal is never one.
  */
 export type Detail =
-  | 'order of errors'
   /** The texts and fields of an expected error that our client only prints; never its code, or the fields of a lock. */
   | 'fields of errors'
   /** In lab1, a response has the right code, but changes the storage's message or omits a field beside `error`. */

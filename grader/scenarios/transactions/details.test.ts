@@ -31,18 +31,27 @@ test.each([
 const REQUEST = prewriteOf(7n, ['a', 'b'].map(remove));
 const regionOf = (key: Uint8Array) => modelOfKey(DISK, key);
 const [LOCK, CONFLICT] = prewriteErrors(regionOf, REQUEST);
-const TESTS: Overlooked[] = [[], ['order of errors'], ['fields of errors'], ['order of errors', 'fields of errors']];
+const TESTS: Overlooked[] = [[], ['fields of errors']];
 
 test.each([
-  ['another order', [CONFLICT, LOCK], [1, 3]],
-  ['another conflictTs', [LOCK, { conflict: { conflictTs: 8n } }], [2, 3]],
-  ['a text beside a lock', [{ ...LOCK, retryable: 'locked' }, CONFLICT], [2, 3]],
+  ['another order', [CONFLICT, LOCK], [0, 1]],
+  ['one of its errors', [CONFLICT], [0, 1]],
+  ['another conflictTs', [LOCK, { conflict: { conflictTs: 8n } }], [1]],
+  ['a text beside a lock', [{ ...LOCK, retryable: 'locked' }, CONFLICT], [1]],
   ['another TTL of a lock', [{ locked: { ...LOCK!.locked, lockTtl: 1 } }, CONFLICT], []],
   ['another kind of error', [LOCK, aborted('conflict')], []],
   ['one error twice', [LOCK, LOCK], []],
   ['no error', [], []],
   ['no list', undefined, []],
-])('a prewrite with %s passes only the tests that overlook it', (_, errors, passed) => {
+])('a prewrite with %s passes only the tests that allow or overlook it', (_, errors, passed) => {
   const passes = (i: number) => allowedErrors(regionOf, REQUEST, { errors }, TESTS[i]) !== undefined;
   expect([...TESTS.keys()].filter(passes)).toEqual(passed);
+});
+
+test('a prewrite may report some of its errors, in any order', () => {
+  const disk = DISK.apply([lockedBy('d', 4n)]);
+  const regionOfKey = (key: Uint8Array) => modelOfKey(disk, key);
+  const request = prewriteOf(7n, ['a', 'b', 'd'].map(remove));
+  const [first, , last] = prewriteErrors(regionOfKey, request);
+  expect(allowedErrors(regionOfKey, request, { errors: [last, first] })).toEqual([last, first]);
 });

@@ -25,19 +25,17 @@ export function allowedErrors(
   overlooked: Overlooked = [],
 ): KeyError[] | undefined {
   for (const checks of CHECKS) {
-    const ordered = prewriteErrors(regionOf, request, checks);
-    const all = overlooked.includes('order of errors') ? inOrderOf(found, ordered, overlooked) : ordered;
-    const firstConflict = all.find(({ conflict }) => conflict !== undefined);
-    // A response may have all errors, only the first error, or only the first conflict.
-    const lists = [all, all.slice(0, 1), ...(firstConflict === undefined ? [] : [[firstConflict]])];
-    const chosen = lists.find((errors) => sameResponse('kvPrewrite', { errors }, found, overlooked));
-    if (chosen !== undefined) return chosen;
+    const all = prewriteErrors(regionOf, request, checks);
+    // A response may have any of the errors, in any order, but it needs at least one.
+    const reported = reportedIn(found, all, overlooked);
+    const errors = reported.length > 0 ? reported : all;
+    if (sameResponse('kvPrewrite', { errors }, found, overlooked)) return errors;
   }
   return undefined;
 }
 
-/** Sorts the errors as the response `found` does, up to its first error that is not among them. */
-function inOrderOf(found: unknown, errors: readonly KeyError[], overlooked: Overlooked): KeyError[] {
+/** Those of the errors that the response `found` has, in its order, up to its first error that is not among them. */
+function reportedIn(found: unknown, errors: readonly KeyError[], overlooked: Overlooked): KeyError[] {
   const reported = (found as PrewriteResponse | undefined)?.errors;
   const sorted: KeyError[] = [];
   const others = [...errors];
@@ -46,7 +44,7 @@ function inOrderOf(found: unknown, errors: readonly KeyError[], overlooked: Over
     if (i < 0) break;
     sorted.push(...others.splice(i, 1));
   }
-  return [...sorted, ...others];
+  return sorted;
 }
 
 /** One error for each mutation that fails. Without `checks`, these are the errors that a failure message expects. */

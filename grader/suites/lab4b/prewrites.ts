@@ -189,7 +189,7 @@ async function someKeysFail(context: ScenarioContext): Promise<void> {
   const lock = { primary: bytesOf('b'), startTimestamp: 3n, ttlMs: 3000, kind: WriteKind.Put };
   const errors = [locked(bytesOf('b'), lock), conflict('d', 7n, 9n)];
   const all = ['a', 'b', 'c', 'd', 'e', 'f'].map((key) => put(key, 'new'));
-  // Also accepted, here and below: the errors in any order, or any one of them.
+  // Also accepted, here and below: any of the errors, in any order, if there is at least one.
   await region.expectPrewriteRefused(prewriteOf(7n, all), errors, 'all or nothing');
   await region.expectPrewriteRefused(
     prewriteOf(7n, [...all].reverse(), { primary: 'a' }),
@@ -205,17 +205,17 @@ async function manyKeysFail(context: ScenarioContext): Promise<void> {
   const rollbacks = names.map((key) => rolledBack(key, 9n));
   const many = await CheckedRegion.start(context, rollbacks);
   const conflicts = names.map((key) => conflict(key, 7n, 9n));
-  // Also accepted: any one error, or a success, because the records are rollbacks of other transactions.
+  // Also accepted: some of the errors, or a success, because the records are rollbacks of other transactions.
   await many.expectPrewriteRefused(prewriteOf(7n, names.map(remove)), conflicts, 'all or nothing');
 }
 
 async function similarKeysFail(context: ScenarioContext): Promise<void> {
-  // Each key conflicts at a different timestamp, so a failure message shows which key's error is missing.
+  // Each key conflicts at a different timestamp, so a failure message shows which key's error is wrong.
   const keys = context.inputs.some('similar keys', awkwardUserKeys());
   const rollbacks = keys.map((key, i) => rolledBack(key, BigInt(10 + i)));
   const similar = await CheckedRegion.start(context, rollbacks);
   const ofEachKey = keys.map((key, i) => conflict(key, 7n, BigInt(10 + i)));
-  // Also accepted: any one error, or a success, because the records are rollbacks of other transactions.
+  // Also accepted: some of the errors, or a success, because the records are rollbacks of other transactions.
   await similar.expectPrewriteRefused(prewriteOf(7n, keys.map(remove)), ofEachKey, 'all or nothing');
 }
 

@@ -11,8 +11,6 @@ import { getLocked, getVersions } from './reads';
 import { transfers } from './transfers';
 
 const STRICT = {
-  // The client treats the errors of a prewrite as a set, so no test checks their order.
-  'order of errors': [],
   'fields of errors': [prewriteConflicts, randomRequests],
   garbage: [prewriteLocks, randomRequests],
   // The first two tests have no request in common.

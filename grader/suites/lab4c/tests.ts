@@ -19,7 +19,6 @@ import { scanVersions } from './scan-versions';
 import { concurrentTransactions, crashedClients, everything } from './whole-transactions';
 
 const STRICT = {
-  'order of errors': [],
   'fields of errors': [committedStays, randomRequests],
   garbage: [rollback, randomRequests],
   'needless writes': [rollback, randomRequests],
