@@ -21,6 +21,23 @@
   index.addAll(ofLabs);
 
   /**
+   * A lesson explains a property under its noun, so "linearizable" also finds "Linearizability". We search for each
+   * form by itself. Otherwise a section that only uses both would come before the explanation.
+   * @param {string} text
+   * @returns {Result[]}
+   */
+  function findSections(text) {
+    const forms = new Set([text, text.replace(/izable\b/g, 'izability')]);
+    const found = [...forms]
+      .flatMap((form) => index.search(form, { boostDocument: (_id, _term, stored) => Number(stored?.weight) }))
+      .sort((left, right) => right.score - left.score);
+    const byAddress = new Map(
+      found.map(({ address, page, section, excerpt }) => [address, { address, page, section, excerpt }]),
+    );
+    return [...byAddress.values()];
+  }
+
+  /**
    * The name or the id of a test finds its task first. If several parts have the name, the one on the current page
    * comes before the others. A single word such as `snapshots` is more often meant as a term, so the section that
    * explains it stays first, unless the current page has a test of that name.
@@ -29,10 +46,7 @@
     const name = text.toLowerCase();
     const tasks = Object.entries(tests).flatMap(([id, task]) => (id === name || id.endsWith(`/${name}`) ? task : []));
     const here = tasks.filter(({ address }) => address.startsWith(`${currentPage}#`));
-    // A lesson explains a property under its noun: "linearizable" must find "Linearizability".
-    const words = name.replace(/(\w+iz)able\b/g, '$& $1ability');
-    const found = index.search(words, { boostDocument: (_id, _term, stored) => Number(stored?.weight) });
-    const sections = /** @type {Result[]} */ (/** @type {unknown} */ (found));
+    const sections = findSections(name);
     const explaining = /^[a-z]+$/.test(name) ? sections.slice(0, 1) : [];
     const first = [...new Set([...here, ...explaining, ...tasks])];
     return [...first, ...sections.filter(({ address }) => first.every((each) => each.address !== address))];
