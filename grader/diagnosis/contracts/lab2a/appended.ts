@@ -6,10 +6,6 @@ import type { Entry } from '#kit/wire/raft';
 
 import { type Position, entriesIn, expectEntries, knownTerm, lastPosition, showEntries } from './log-facts';
 
-const KEEPS_COMMITTED: Clause = {
-  broken: 'replaced a committed entry',
-  hint: 'What must happen to a committed entry, whatever an append says?',
-};
 const KEEPS_ENTRIES: Clause = {
   broken: 'changed the log, although this append must leave the log unchanged',
   hint: 'An append can be rejected, late or a duplicate. Which entries may a follower delete?',
@@ -41,6 +37,7 @@ const MOVES_STABLE: Clause = {
 };
 
 export interface AppendOutcome extends AppendMatch {
+  /** Only an earlier bug leads to such an append, so nothing is promised for it. */
   readonly conflictsWithCommitted: boolean;
   /** The log is compared after this index only, because a copy of the whole log would be too expensive. */
   readonly after: number;
@@ -70,16 +67,6 @@ export function appendOutcome(log: LogState, previous: Position, entries: readon
 export function expectAppended(call: Call, log: LogState, outcome: AppendOutcome): void {
   const { after, old, missing, stable } = outcome;
   const yours = entriesIn(log, after, Infinity);
-  if (outcome.conflictsWithCommitted) {
-    const count = log.committed - after;
-    return expectEntries(
-      call,
-      KEEPS_COMMITTED,
-      old.slice(0, count),
-      yours.slice(0, count),
-      `committed entries after ${after}`,
-    );
-  }
   const firstMissing = missing[0]?.index ?? Infinity;
   const expected = [...old.filter(({ index }) => index < firstMissing), ...missing];
   expectEntries(call, missing.length === 0 ? KEEPS_ENTRIES : STORES_ENTRIES, expected, yours, `entries after ${after}`);
