@@ -163,7 +163,7 @@ export const prewriteLocked = gradedTest('lab4b', 'prewrite-locked', {
 });
 
 export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing', {
-  title: 'If kvPrewrite fails on some keys, it reports the errors of those keys and writes nothing',
+  title: 'If kvPrewrite fails on some keys, it reports at least one of those keys and writes nothing',
   points: 2,
   settings: [CLUSTER_INPUTS],
   recordsName: true,
