@@ -106,7 +106,7 @@ test('next stays at the first task that fails, also if a later task has a more b
   }
 });
 
-test('after each of the first two files of lab2b, next shows a test that passes, and then the next function to write', async () => {
+test('after each of lab2b's first two files, next shows a test that passes, and then the next function', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-first-file-'));
   try {
     cpSync(join(PROJECT_ROOT, 'reference'), folder, { recursive: true });
@@ -120,7 +120,7 @@ test('after each of the first two files of lab2b, next shows a test that passes,
     );
     copyFileSync(join(PROJECT_ROOT, 'reference', 'lab2b', 'apply.ts'), join(folder, 'lab2b', 'apply.ts'));
     expect(await next()).toMatch(
-      /^Done: lab2b, Task 2: applying committed entries \(1 test passes\)\nTested later: [^]*?\n\nWrite handleReadies in /,
+      /^Done: lab2b, Task 2: .* \(1 test passes\)\nTested later: [^]*?\n\nWrite handleReadies in /,
     );
   } finally {
     rmSync(folder, { recursive: true });

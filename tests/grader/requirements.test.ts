@@ -1,8 +1,10 @@
 /**
  * Goal: every sentence of a lab page that requires or forbids something is graded, and a mutant shows that the tests
- * notice a violation. It stands in or before the first task whose tests check it. Method: `requirements/<page>.json` names the tests and mutants of each such sentence, in the
- * order of the page. The tests here compare that file with the page, the catalogue of graded tests, and the zoo of
- * mutants. One of a row's tests must kill one of its mutants: `zoo --quick` replays the kills that the zoo records, and
+ * notice a violation. It stands in or before the first task whose tests check it.
+ *
+ * Method: `requirements/<page>.json` names the tests and mutants of each such sentence, in the order of the page. The
+ * tests here compare that file with the page, the catalogue of graded tests, and the zoo of mutants. One of a row's
+ * tests must kill one of its mutants: `zoo --quick` replays the kills that the zoo records, and
  * `requirements.acceptance.test.ts` those that a row names.
  */
 import { readFileSync } from 'node:fs';

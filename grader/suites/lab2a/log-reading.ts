@@ -41,7 +41,8 @@ export const logReading = gradedTest('lab2aa', 'log-reading', {
 function expectReads(functions: LogModule, model: LogModel): void {
   const log = model.state();
   const entries = log.entries.map(({ index, term }) => `${index}@${term}`).join(' ');
-  const given = `A log has snapshotIndex ${log.snapshotIndex}, snapshotTerm ${log.snapshotTerm} and the entries [${entries}].`;
+  const discarded = `snapshotIndex ${log.snapshotIndex}, snapshotTerm ${log.snapshotTerm}`;
+  const given = `A log has ${discarded} and the entries [${entries}].`;
   const expectResult = <Result extends number | boolean | undefined>(
     call: string,
     found: Result,

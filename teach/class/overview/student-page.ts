@@ -3,6 +3,7 @@ import { firstTypeErrors } from '#grader/output/type-errors';
 import { describeUnsafe } from '#grader/run/unsafe';
 import { NO_REPLAY } from '#harness/report/report-data';
 import { escapeMarkup as text } from '#harness/report/story/html/escape';
+import { withDocsCommands } from '#harness/report/what-to-read';
 import { latenessWords, nameWithId, originFacts } from '#teach/class/describe';
 import type { ClassOptions, ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
 
@@ -99,5 +100,5 @@ function failureMarkup(
   const command = replay === '' ? NO_REPLAY : `<code>${text(replay)}</code>`;
   const picture = report === null ? '' : `<li>${linkTo(report.replace(`${folder}/`, ''), 'Open the report')}</li>`;
   return `<p class="reason"><strong>${text(rule)}</strong></p><pre tabindex="0">${text(message)}</pre>
-<ul>${mistake}<li>Reproduce: ${command}</li><li>Read: ${text(docs)}</li>${picture}</ul>`;
+<ul>${mistake}<li>Reproduce: ${command}</li><li>Read: ${text(withDocsCommands(docs))}</li>${picture}</ul>`;
 }
