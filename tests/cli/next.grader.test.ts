@@ -106,7 +106,7 @@ test('next stays at the first task that fails, also if a later task has a more b
   }
 });
 
-test('after each of lab2b's first two files, next shows a test that passes, and then the next function', async () => {
+test('after each of the first two files of lab2b, next shows a passing test, and then the next function', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-first-file-'));
   try {
     cpSync(join(PROJECT_ROOT, 'reference'), folder, { recursive: true });
