@@ -4,6 +4,8 @@ import { quantity } from '#kit/quantity';
 import type { ClassResults, ClassTest, SubmissionFailure, SubmissionResult } from '#teach/class/results';
 
 import { idOfTest, linkTo, nameMarkup } from './frame';
+import { isLoadError, loadErrorsMarkup } from './load-errors';
+import { hasResult } from './student-table';
 
 interface Failed {
   readonly submission: SubmissionResult;
@@ -13,6 +15,8 @@ interface Failed {
 interface FailedTest {
   readonly test: ClassTest;
   readonly failed: readonly Failed[];
+  /** The number of students with a result. */
+  readonly count: number;
 }
 
 /** The number of tests, and of mistakes, that are shown. The rest are collapsed. */
@@ -27,15 +31,14 @@ const STUDENTS_SHOWN = 4;
  * student's name links to the failure report.
  */
 export function failedTests({ tests, submissions }: ClassResults): string {
-  const graded = submissions.filter(({ state }) => state === 'graded');
-  const failures = failuresByTest(graded);
+  const results = resultsByTest(submissions);
   const all = tests
-    .map((test) => ({ test, failed: failures.get(test.id) ?? [] }))
-    .filter(({ failed }) => failed.length > 0)
+    .map((test) => ({ test, ...(results.get(test.id) ?? { failed: [], count: 0 }) }))
+    .filter(({ failed }) => failed.some(hasOwnReason))
     .sort((one, other) => other.failed.length - one.failed.length);
-  const unfinished = unfinishedWork(graded);
+  const unfinished = unfinishedWork(submissions) + unloadedCode(submissions);
   if (all.length === 0) return unfinished || '<p>Every graded submission passes all tests.</p>';
-  const items = all.map((each) => testItem(each, graded.length));
+  const items = all.map(testItem);
   const more = items.slice(TESTS_SHOWN);
   const folded =
     `<details class="more"><summary>${quantity(more.length, 'more test')}</summary>\n` +
@@ -68,6 +71,21 @@ function isOfStub({ rule }: SubmissionFailure): boolean {
   return rule === 'not implemented';
 }
 
+/** Whether the failure says something about its test. */
+function hasOwnReason({ failure }: Failed): boolean {
+  return !isOfStub(failure) && !isLoadError(failure);
+}
+
+/** Names each student whose code does not load once, with the error. Empty if there is none. */
+function unloadedCode(submissions: readonly SubmissionResult[]): string {
+  const items = submissions.flatMap((submission) => {
+    const errors = loadErrorsMarkup(submission);
+    const name = linkTo(`${submission.folder}/index.html`, nameMarkup(submission.name));
+    return errors === '' ? [] : `<li>${name}${errors}</li>`;
+  });
+  return items.length === 0 ? '' : `<article><h3>Code that does not load</h3>\n<ul>${items.join('')}</ul></article>\n`;
+}
+
 /** Names each student who has handed in a stub once. Empty if there is none. */
 function unfinishedWork(submissions: readonly SubmissionResult[]): string {
   const students = submissions.flatMap((submission) => {
@@ -76,24 +94,30 @@ function unfinishedWork(submissions: readonly SubmissionResult[]): string {
   });
   if (students.length === 0) return '';
   return `<article><h3>Unfinished work</h3>
-<ul><li><p class="reason"><strong>not implemented</strong> Tests that have called a stub are not counted below.</p>
+<ul><li><p class="reason"><strong>not implemented</strong> Tests that only stubs fail are not listed below.</p>
 ${studentList(students)}</li></ul></article>\n`;
 }
 
-function failuresByTest(submissions: readonly SubmissionResult[]): ReadonlyMap<string, readonly Failed[]> {
-  const failures = new Map<string, Failed[]>();
+/** Counts the same results as the table shows, even those of a submission without a grade. */
+function resultsByTest(submissions: readonly SubmissionResult[]): ReadonlyMap<string, Omit<FailedTest, 'test'>> {
+  const results = new Map<string, { failed: Failed[]; count: number }>();
   for (const submission of submissions) {
-    for (const { id, failure } of submission.tests) {
-      if (failure === undefined || isOfStub(failure)) continue;
-      if (!failures.has(id)) failures.set(id, []);
-      failures.get(id)!.push({ submission, failure });
+    for (const { id, failure } of submission.tests.filter(hasResult)) {
+      const result = results.get(id) ?? { failed: [], count: 0 };
+      results.set(id, result);
+      result.count++;
+      if (failure !== undefined) result.failed.push({ submission, failure });
     }
   }
-  return failures;
+  return results;
 }
 
-function testItem({ test, failed }: FailedTest, count: number): string {
-  const reasons = groupsOf(failed);
+function testItem({ test, failed, count }: FailedTest): string {
+  const explained = failed.filter(hasOwnReason);
+  const reasons = groupsOf(explained);
+  const others = quantity(failed.length - explained.length, 'student');
+  const notRun =
+    explained.length === failed.length ? '' : `<li class="rest">${others} with a stub, or code that does not load</li>`;
   const more = reasons.slice(REASONS_SHOWN).reduce((sum, group) => sum + group.length, 0);
   const rest = more === 0 ? '' : `<li class="rest">${quantity(more, 'student')} with other reasons</li>`;
   return `<article id="${text(idOfTest(test.id))}">
@@ -101,7 +125,7 @@ function testItem({ test, failed }: FailedTest, count: number): string {
 <p><progress max="${count}" value="${failed.length}" aria-hidden="true"></progress> \
 ${failed.length} of ${quantity(count, 'student')} fail${failed.length === 1 ? 's' : ''} \
 <code>${text(test.id)}</code></p>
-<ul>${reasons.slice(0, REASONS_SHOWN).map(reasonItem).join('')}${rest}</ul>
+<ul>${reasons.slice(0, REASONS_SHOWN).map(reasonItem).join('')}${rest}${notRun}</ul>
 </article>`;
 }
 
@@ -149,6 +173,7 @@ function studentLink({ submission, failure }: Failed): string {
 const CHARACTERS_MAX = 240;
 
 function firstLine(message: string): string {
-  const [line = ''] = message.split('\n', 1);
+  // A line that ends with a colon says nothing without the next one.
+  const [line = ''] = message.replace(/:\n\s*/g, ': ').split('\n', 1);
   return line.length > CHARACTERS_MAX ? `${line.slice(0, CHARACTERS_MAX)}…` : line;
 }

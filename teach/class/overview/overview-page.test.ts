@@ -96,12 +96,12 @@ test('students who violate one property without a clause each have their own mes
   expect(visible(failedTests({ ...sampleClass, submissions }))).toContain('Al A put is lost. Bo A delete is lost.');
 });
 
-test('a student who has handed in the stubs is named once, and counts for no test', () => {
+test('a student who has handed in the stubs is named once, and counts as in the table', () => {
   const [ada, ben] = sampleClass.submissions;
   const failure = { ...ben!.tests[1]!.failure!, rule: 'not implemented' };
   const stubs = { ...ben!, name: 'Bo', tests: ben!.tests.map((each) => ({ ...each, failure })) };
   const section = visible(failedTests({ ...sampleClass, submissions: [ada!, ben!, stubs] }));
-  expect(section.match(/Bo\b|not implemented|\d of 3 students/g)).toEqual(['not implemented', 'Bo', '1 of 3 students']);
+  expect(section.match(/Bo\b|not implemented|\d of 3 students/g)).toEqual(['not implemented', 'Bo', '2 of 3 students']);
   expect(failedTests({ ...sampleClass, submissions: [ada!, stubs] })).not.toContain('passes all tests');
 });
 

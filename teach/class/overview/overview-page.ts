@@ -75,15 +75,20 @@ ${body.join('\n')}
 
 function summary({ submissions, possible, options }: ClassResults): string {
   const points = submissions.filter(({ state }) => state === 'graded').map(({ earned }) => earned);
-  const median = points.sort((one, other) => one - other)[Math.floor(points.length / 2)];
   const words = gradeOptionWords(fromStored(options));
   const chosen = words.length === 0 ? '' : `, graded with ${words.join(' ')}`;
-  const middle = median === undefined ? '' : `, median ${median} of ${possible} points`;
+  const middle = points.length === 0 ? '' : `, median ${median(points)} of ${possible} points`;
   const exposed = submissions.filter(({ sandboxed }) => sandboxed === false).length;
   const sandbox = exposed === 0 ? '' : `; ${exposed} ran without the sandbox`;
   const handedIn = submissions.filter(({ state }) => state !== 'missing').length;
   const open = handedIn === points.length ? '' : `, ${handedIn - points.length} without a grade`;
   return `${quantity(handedIn, 'submission')}${open}${middle}${chosen}${sandbox}`;
+}
+
+function median(values: readonly number[]): number {
+  const sorted = values.toSorted((one, other) => one - other);
+  const middle = (sorted.length - 1) / 2;
+  return (sorted[Math.floor(middle)]! + sorted[Math.ceil(middle)]!) / 2;
 }
 
 /** The section about everything that the instructor must act on. It comes first. */

@@ -9,6 +9,7 @@ import type { ClassOptions, ClassResults, ClassTest, SubmissionResult, Submissio
 
 import { accountTable } from './account-table';
 import { frame, linkTo, nameMarkup } from './frame';
+import { isLoadError, loadErrorsMarkup } from './load-errors';
 
 /**
  * The page of one submission: `index.html` in its folder. It names no other student, so an instructor can send the
@@ -21,6 +22,7 @@ export function studentPage(submission: SubmissionResult, results: ClassResults)
   const remarks = [...(reason === null ? [] : [reason]), ...describeUnsafe(submission.tests), ...notes];
   const byId = new Map(submission.tests.map((test) => [test.id, test]));
   const points = gradeWords(submission, results);
+  const loadErrors = loadErrorsMarkup(submission);
   const rows = results.tests.flatMap((test) => {
     const result = byId.get(test.id);
     return result === undefined ? [] : [testRow(test, result, submission.folder, results.options)];
@@ -36,6 +38,7 @@ ${rows.join('\n')}
     body: `<header><h1>${nameMarkup(nameWithId(submission))}</h1><p>${text(points)}</p></header>
 <main>
 ${remarks.map((note) => `<p class="note">${text(note)}</p>`).join('\n')}
+${loadErrors && `<p class="note">The code does not load, so each test that needs it fails.</p>${loadErrors}`}
 ${typeErrors.length === 0 ? '' : typeErrorsMarkup(typeErrors)}
 ${rows.length === 0 ? '' : table}
 ${filesSection(submission)}
@@ -76,7 +79,9 @@ function testRow(
   options: ClassOptions,
 ): string {
   const { earned, failure, withheldBy } = result;
-  const about = failure === undefined ? passMarkup(result) : failureMarkup(failure, folder, options);
+  let about = ' Not run: see the error above.';
+  if (failure === undefined) about = passMarkup(result);
+  else if (!isLoadError(failure)) about = failureMarkup(failure, folder, options);
   return (
     '<tr><td ' +
     `class="points${(failure ?? withheldBy) === undefined ? ' all' : ''}">${earned}/${points}</td>` +

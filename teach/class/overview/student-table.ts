@@ -91,8 +91,13 @@ function scoreCell(submission: SubmissionResult): string {
   return `<td ${attributes}>${submission.score ?? ''}</td>`;
 }
 
+/** Whether the table shows the test as passed or failed. */
+export function hasResult(test: SubmissionTest | undefined): test is SubmissionTest {
+  return test !== undefined && test.verdict !== 'unknown';
+}
+
 function testCell(test: SubmissionTest | undefined): string {
-  if (test === undefined || test.verdict === 'unknown') return '<td class="none">–</td>';
+  if (!hasResult(test)) return '<td class="none">–</td>';
   const { failure, withheldBy } = test;
   if (withheldBy !== undefined) return `<td class="none" title="${text(whyWithheld(withheldBy))}">✓</td>`;
   if (failure === undefined) return '<td class="pass">✓</td>';
