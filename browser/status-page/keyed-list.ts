@@ -37,3 +37,12 @@ export class KeyedList<Item> {
 export function setText(node: Element, text: string): void {
   if (node.textContent !== text) node.textContent = text;
 }
+
+/** Turns a button on or off. Unlike a disabled button, it keeps the focus, so its listener must ask `isOff`. */
+export function setOff(button: HTMLButtonElement, off: boolean): void {
+  button.setAttribute('aria-disabled', String(off));
+}
+
+export function isOff(button: HTMLButtonElement): boolean {
+  return button.getAttribute('aria-disabled') === 'true';
+}

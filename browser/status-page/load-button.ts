@@ -1,7 +1,7 @@
 import { byId } from '#browser/report/element';
 import type { LoadState } from '#operations/cluster/status-page/sample-load';
 
-import { setText } from './keyed-list';
+import { isOff, setOff, setText } from './keyed-list';
 
 /** The button that starts and stops the load, and the counts of its requests. */
 export class LoadButton {
@@ -10,15 +10,22 @@ export class LoadButton {
 
   constructor(change: (action: 'start' | 'stop') => Promise<void>) {
     this.button.title = 'Puts and gets of the raw keys typekv-load/000 to typekv-load/999, for up to 10 minutes';
-    this.button.addEventListener('click', () => void change(this.isRunning ? 'stop' : 'start'));
+    this.button.addEventListener('click', () => {
+      if (!isOff(this.button)) void change(this.isRunning ? 'stop' : 'start');
+    });
   }
 
   show(load: LoadState): void {
     this.isRunning = load.isRunning;
-    this.button.disabled = false;
+    setOff(this.button, false);
     setText(this.button, load.isRunning ? 'Stop load' : 'Start load');
     setText(byId('load-state'), describeLoad(load));
     byId('load-state').classList.toggle('failed', load.problem !== null);
+  }
+
+  showUnknown(): void {
+    setOff(this.button, true);
+    setText(byId('load-state'), '');
   }
 }
 

@@ -12,7 +12,7 @@ const SHOWN_MS = 120_000;
  */
 const MARKED: readonly string[] = ['killed', 'ended', 'paused', 'resumed', 'started'];
 
-const [WIDTH, HEIGHT, TOP] = [1000, 100, 12];
+const [WIDTH, HEIGHT, TOP] = [1000, 100, 2];
 
 /** A chart of the request rate over the last two minutes. */
 export class RateChart {
@@ -20,6 +20,7 @@ export class RateChart {
   private readonly svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
   private readonly most = element('p', { class: 'most' });
   private readonly legend = element('p', { class: 'marks', hidden: '' }, '┆ a store stops or starts');
+  private readonly end = element('p', { class: 'to' }, 'now');
 
   constructor() {
     this.svg.setAttribute('viewBox', `0 0 ${WIDTH} ${HEIGHT}`);
@@ -29,8 +30,8 @@ export class RateChart {
       this.svg,
       this.most,
       this.legend,
-      element('p', { class: 'from' }, '2 minutes ago'),
-      element('p', { class: 'to' }, 'now'),
+      element('p', { class: 'from' }, '2 minutes earlier'),
+      this.end,
     );
   }
 
@@ -50,6 +51,14 @@ export class RateChart {
     this.legend.hidden = marks.length === 0;
     setText(this.most, `${most.toLocaleString('en')} per second`);
     setText(byId('rate'), `${Math.round(latest.requests).toLocaleString('en')} now`);
+    setText(this.end, 'now');
+  }
+
+  /** Says that the chart has ended at this time of day. It begins again, because the rates since then are unknown. */
+  showEnd(time: string): void {
+    this.rates = [];
+    setText(this.end, time);
+    setText(byId('rate'), '');
   }
 }
 

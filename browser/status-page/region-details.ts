@@ -41,7 +41,7 @@ export function describeRegion(region: RegionStatus, silent: ReadonlySet<number>
 
 function describeFollower(
   store: number,
-  { learners, pending, lag, stalled = [] }: RegionStatus,
+  { learners, pending, lag, stalled = [], returning = [] }: RegionStatus,
   silent: ReadonlySet<number>,
 ): string {
   if (silent.has(store)) return `store ${store} (does not answer)`;
@@ -50,6 +50,7 @@ function describeFollower(
   if (learners.includes(store)) notes.push('learner');
   if (stalled.includes(store)) notes.push('makes no progress');
   else if (pending.includes(store)) notes.push('receives its data');
+  else if (returning.includes(store)) notes.push('catching up');
   else if (entriesBehind > 0) notes.push(`${quantity(entriesBehind, 'entry', 'entries')} behind`);
   return notes.length === 0 ? `store ${store}` : `store ${store} (${notes.join(', ')})`;
 }

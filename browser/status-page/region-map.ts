@@ -8,6 +8,8 @@ import { describeRegion, keyRange, rangeEnds } from './region-details';
 
 type Role = 'absent' | 'lost' | 'leader' | 'pending' | 'learner' | 'follower';
 
+const NO_REGIONS = 'The regions are unknown, because no store has reported any.';
+
 /** The key space from left to right: a column for each region, a row for each store. */
 export class RegionMap {
   private readonly list: KeyedList<RegionStatus>;
@@ -43,7 +45,7 @@ export class RegionMap {
   private showRegions(): void {
     this.list.show(this.regions);
     const region = this.regions.find(({ id }) => id === this.selected);
-    byId('region').replaceChildren(...(region === undefined ? [] : describeRegion(region, this.silent)));
+    byId('region').replaceChildren(...(region === undefined ? [NO_REGIONS] : describeRegion(region, this.silent)));
   }
 
   private column(regionId: number): ItemView<RegionStatus> {

@@ -8,6 +8,7 @@ import { ClusterError } from '#server/system/cluster-error';
 import { readControlFile } from '#server/directory/control-file';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
+import { healthOf } from '#server/supervisor/health';
 import { adviceFor } from './advice';
 import { type ActionFlags, askCluster } from './ask-cluster';
 import { describeStatus } from './describe-status';
@@ -75,7 +76,7 @@ async function printAdvice({ directory }: ActionFlags): Promise<void> {
 
 async function status(flags: ActionFlags): Promise<ExitCode> {
   const found = await askCluster<ClusterStatus>(flags, 'GET', '/status');
-  if (flags.json === true) print(JSON.stringify(found, undefined, 2));
+  if (flags.json === true) print(JSON.stringify({ ...found, health: healthOf(found) }, undefined, 2));
   else for (const line of describeStatus({ ...found, directory: flags.directory })) print(line);
   const problem = await credentialsProblem(flags);
   if (problem !== undefined) printError(`Warning: clients that use ${flags.directory} cannot connect: ${problem}.`);

@@ -4,6 +4,7 @@ import { readClusterFile } from '#server/directory/cluster-file';
 import type { ClusterFile } from '#server/directory/cluster-record';
 import { type ClusterStatus, isComplete } from '#server/supervisor/cluster-status';
 import { diagnose, type Diagnosis } from '#server/supervisor/diagnosis';
+import { healthOf } from '#server/supervisor/health';
 import { situationOf } from '#server/supervisor/situation';
 
 import { codeHint, damageHint } from './code-hints';
@@ -23,11 +24,11 @@ export interface AdviceOptions {
 export function adviceFor(status: ClusterStatus, options: AdviceOptions = {}): string[] {
   const { directory, stores } = status;
   const { record = readClusterFile(directory), isRunning = true, isDisturbed = false, code } = options;
-  if (record === undefined) return [];
+  if (record === undefined || status.isStopping) return [];
   const diagnosis = diagnose(situationOf(status, record));
   return [
     ...describeDiagnosis(diagnosis, { directory, record, stores, isRunning, code }),
-    ...(isDisturbed ? [] : hintsAboutCode(status, record, diagnosis)),
+    ...(isDisturbed || stores.some(({ isStarting }) => isStarting) ? [] : hintsAboutCode(status, record, diagnosis)),
   ];
 }
 
@@ -54,15 +55,17 @@ export function describeUnreachable({ stores }: ClusterStatus): string[] {
   );
 }
 
-/** The stores with stalled replicas. A store that is down has its own message. */
-export function describeStalled({ stores, regions, schedulerStalled = [] }: ClusterStatus): string[] {
-  const lines = stores.flatMap(({ id, state }) => {
+/** The stores with stalled replicas. A store that is down, starting or paused has its own message. */
+export function describeStalled(status: ClusterStatus): string[] {
+  const { stores, regions, schedulerStalled = [] } = status;
+  const conditions = healthOf(status).stores;
+  const lines = stores.flatMap(({ id }) => {
     const count = regions.filter(({ stalled = [] }) => stalled.includes(id)).length;
     const groups = [
       ...(count > 0 ? [quantity(count, 'region')] : []),
       ...(schedulerStalled.includes(id) ? ['the scheduler'] : []),
     ];
-    if (groups.length === 0 || state === 'down' || state === 'tombstone') return [];
+    if (groups.length === 0 || !['stalled', 'unreachable', 'leaving'].includes(conditions[id]!)) return [];
     return [`Store ${id} makes no progress in ${groups.join(' and ')}.`];
   });
   if (lines.length === 0) return [];

@@ -73,7 +73,8 @@ export async function pendingRestart(status: ClusterStatus, storeId: number): Pr
     (region) =>
       region.stores.includes(storeId) &&
       hasMajority(region, running) &&
-      (!leaderHasAnswered(region) || [...region.pending, ...(region.stalled ?? [])].includes(storeId)),
+      (!leaderHasAnswered(region) ||
+        [...region.pending, ...(region.stalled ?? []), ...(region.returning ?? [])].includes(storeId)),
   );
   if (behind.length === 0 && running.includes(storeId)) return undefined;
   const what = `store ${storeId} to catch up in ${quantity(behind.length, 'region')}`;

@@ -1,8 +1,10 @@
 import { quantity } from '#kit/quantity';
 import { engineTitle } from '#server/leveldb/files/format-file';
 import type { ClusterStatus, StoreStatus } from '#server/supervisor/cluster-status';
+import { healthOf, type StoreCondition } from '#server/supervisor/health';
 
 import { adviceFor, describeStalled, describeUnreachable } from './advice';
+import { describeHealth } from './describe-health';
 
 const HEADER = ['store', 'address', 'process', 'state', 'regions', 'leaders'];
 /** The index of the first numeric column. Numeric columns are right-aligned. */
@@ -10,7 +12,9 @@ const FIRST_NUMBER = 4;
 
 /** Formats the status of a cluster as human-readable lines. */
 export function describeStatus(status: ClusterStatus): string[] {
-  const rows = [HEADER, ...status.stores.map((store) => rowOf(store, status.scheduler))];
+  const health = healthOf(status);
+  if (health.verdict === 'stopped') return [describeHealth(health, status)];
+  const rows = [HEADER, ...status.stores.map((store) => rowOf(store, health.stores[store.id]!, status))];
   const widths = HEADER.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
   const lines = rows.map((row) =>
     row
@@ -20,12 +24,13 @@ export function describeStatus(status: ClusterStatus): string[] {
   return [
     ...lines,
     '',
+    ...(health.verdict === 'healthy' ? [] : [describeHealth(health, status)]),
     ...machines(status),
     ...engines(status),
     ...summary(status),
     ...status.stores.flatMap(problemOf),
     ...describeUnreachable(status),
-    ...adviceFor(status),
+    ...adviceFor(status, { isDisturbed: health.verdict === 'starting' }),
     ...describeWarnings(status),
   ];
 }
@@ -55,14 +60,15 @@ function engines({ stores }: ClusterStatus): string[] {
   });
 }
 
-function rowOf(store: StoreStatus, scheduler: number | null): string[] {
+function rowOf(store: StoreStatus, condition: StoreCondition, status: ClusterStatus): string[] {
   const { id, address, process, regions, leaders } = store;
-  const state = store.state === 'up' && store.heardBy !== undefined ? 'unreachable' : store.state;
-  const shownState = id === scheduler ? `${state}, scheduler` : state;
-  return [String(id), address ?? '-', String(process ?? '-'), shownState, String(regions), String(leaders)];
+  const state = id === status.scheduler ? `${condition}, scheduler` : condition;
+  const counts = status.regions.length === 0 ? ['-', '-'] : [String(regions), String(leaders)];
+  return [String(id), address ?? '-', String(process ?? '-'), state, ...counts];
 }
 
-function problemOf({ id, state, process, answers, problem }: StoreStatus): string[] {
+function problemOf({ id, state, process, answers, problem, isStarting }: StoreStatus): string[] {
+  if (isStarting) return [];
   if (state === 'down') return [problem?.message ?? `store ${id} is down.`];
   return process !== null && answers === false
     ? [`store ${id} does not answer: it is paused, busy, or in an endless loop.`]
@@ -71,7 +77,10 @@ function problemOf({ id, state, process, answers, problem }: StoreStatus): strin
 
 function summary(status: ClusterStatus): string[] {
   const { regions, replicas } = status;
-  const down = new Set(status.stores.filter(({ state }) => state === 'down').map(({ id }) => id));
+  if (regions.length === 0) return ['The regions are unknown, because no store has reported any.'];
+  const down = new Set(
+    status.stores.filter((store) => store.state === 'down' && !store.isStarting).map(({ id }) => id),
+  );
   const degraded = regions.filter(({ stores }) => stores.some((id) => down.has(id))).length;
   const incomplete = regions.filter(({ stores, learners }) => stores.length - learners.length < replicas).length;
   const learning = regions.filter(({ learners }) => learners.length > 0).length;

@@ -62,3 +62,20 @@ test.each<[string, (peer: SampledPeer) => void]>([
   watch.sample([peer]);
   expect(watch.stalledStores(peer)).toEqual([]);
 });
+
+test('a store has just returned after its start and after a pause, and a leader is new after each election', () => {
+  let nowMs = 0;
+  const [watch, peer] = [new StallWatch(() => nowMs), new SampledPeer()];
+  const after = (samples: number): boolean[] => {
+    for (let i = 0; i < samples; i++) {
+      nowMs += 1_000;
+      watch.sample([peer]);
+    }
+    return [watch.hasJustReturned(), watch.isNewLeader(peer)];
+  };
+  expect([...after(1), ...after(LONG)]).toEqual([true, true, false, false]);
+  nowMs += 60_000;
+  expect([...after(0), ...after(2), ...after(LONG)]).toEqual([true, false, true, false, false, false]);
+  peer.term++;
+  expect([...after(0), ...after(LONG)]).toEqual([false, true, false, false]);
+});

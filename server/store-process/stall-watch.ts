@@ -25,17 +25,34 @@ export const SAMPLE_INTERVAL_MS = 1_000;
 /** We count samples instead of time, so that a leader whose own process was paused does not blame its followers. */
 export const SAMPLES_UNTIL_STALLED = 10;
 
+/** If no sample was taken for this long, the process was paused. */
+const PAUSE_MS = 5_000;
+
 /**
  * Finds the **stalled** followers of a store's leaders: they are behind, and their match index has stopped growing. It
  * samples the leaders, so that replication itself costs nothing more.
  */
 export class StallWatch {
   private behind = new Map<LedPeer, readonly Behind[]>();
+  private samples = 0;
+  private sampledAtMs: number;
+  /** The number of samples at the end of the last pause. */
+  private resumedAt = 0;
+  /** For each leader, the number of samples when it was first seen in its term. */
+  private readonly elections = new WeakMap<LedPeer, { readonly term: number; readonly at: number }>();
+
+  constructor(private readonly now: () => number = () => performance.now()) {
+    this.sampledAtMs = now();
+  }
 
   /** Call it once per `SAMPLE_INTERVAL_MS`. Hibernating peers can be left out, because no follower is behind them. */
   sample(peers: readonly LedPeer[]): void {
+    if (this.wasPaused()) this.resumedAt = this.samples;
+    this.samples++;
+    this.sampledAtMs = this.now();
     const behind = new Map<LedPeer, readonly Behind[]>();
     for (const peer of peers) {
+      this.electedAt(peer);
       const followers = this.followersBehind(peer);
       if (followers.length > 0) behind.set(peer, followers);
     }
@@ -47,6 +64,29 @@ export class StallWatch {
     return this.followersBehind(peer)
       .filter(({ samples }) => samples > SAMPLES_UNTIL_STALLED)
       .map(({ storeId }) => storeId);
+  }
+
+  /** Whether this store has started or resumed too recently to be stalled. Its leaders also count its absence. */
+  hasJustReturned(): boolean {
+    return this.wasPaused() || this.samples - this.resumedAt <= SAMPLES_UNTIL_STALLED;
+  }
+
+  /** Whether the peer was elected too recently to have stalled followers. They also count the time without a leader. */
+  isNewLeader(peer: LedPeer): boolean {
+    const electedAt = this.electedAt(peer);
+    return electedAt !== undefined && this.samples - electedAt <= SAMPLES_UNTIL_STALLED;
+  }
+
+  private wasPaused(): boolean {
+    return this.now() - this.sampledAtMs >= PAUSE_MS;
+  }
+
+  /** Remembers when a leader is first seen in its term, and returns that. */
+  private electedAt(peer: LedPeer): number | undefined {
+    const { role, term } = peer.inspect();
+    if (role !== 'leader') return undefined;
+    if (this.elections.get(peer)?.term !== term) this.elections.set(peer, { term, at: this.samples });
+    return this.elections.get(peer)!.at;
   }
 
   private followersBehind(peer: LedPeer): Behind[] {

@@ -27,6 +27,8 @@ export interface StoreInspection {
   readonly schedulerPeer?: PeerInspection | undefined;
   /** The stores from which it has had a message in the last seconds. */
   readonly heard?: readonly number[];
+  /** Whether its process has started or resumed in the last ten seconds. */
+  readonly hasJustReturned?: boolean;
   /** Whether a part of a snapshot has arrived lately. */
   readonly receivesSnapshot?: boolean;
   /** The bytes of snapshots that the process has received. They show that a large region still moves. */
@@ -56,6 +58,8 @@ export interface PeerInspection {
   /** The old and new voters, while the region is in a joint configuration. */
   readonly joint?: JointVoters;
   readonly leads: boolean;
+  /** Whether it leads, and was elected in the last ten seconds. */
+  readonly isNewLeader?: boolean;
   /** The id of the leader's store; 0 if the peer knows no leader. */
   readonly leader?: number;
   /** Whether the peer is awake, and has heard from no leader for ten seconds. */

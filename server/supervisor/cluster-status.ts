@@ -7,8 +7,10 @@ import { certificateWarnings } from './certificate-warnings';
 import { machineWarnings } from './machine-warnings';
 import {
   cutOffFollowers,
+  hasJustReturned,
   isAnswering,
   type ReportedPeer,
+  returningFollowers,
   stalledFollowers,
   unreachableLeader,
   witnessesOf,
@@ -19,6 +21,8 @@ export interface ClusterStatus {
   readonly directory: string;
   /** The id of the process that runs the cluster. */
   readonly process: number;
+  /** Present only after the cluster was told to stop. */
+  readonly isStopping?: true;
   /** The number of replicas that each region should have. */
   readonly replicas: number;
   /** The store that is the scheduler; `null` if there is none. */
@@ -46,6 +50,10 @@ export interface StoreStatus {
   readonly process: number | null;
   /** `down`: its process does not run. `leaving`: its regions move to other stores. `tombstone`: it was removed. */
   readonly state: 'up' | 'down' | 'leaving' | 'tombstone';
+  /** Present only while its process loads its code and opens its data. Until that is done, its `state` is `down`. */
+  readonly isStarting?: true | undefined;
+  /** Present only in the ten seconds after its process has started or resumed. */
+  readonly hasJustReturned?: true | undefined;
   /** Whether the store has answered. A paused store is `up`, and does not. */
   readonly answers: boolean;
   /**
@@ -115,6 +123,8 @@ export interface RegionStatus {
    * snapshot, or they hear nothing from it. Missing if there are none.
    */
   readonly stalled?: readonly number[];
+  /** The stores that have just returned, and have not answered the leader yet. Missing if there are none. */
+  readonly returning?: readonly number[];
   /** The latest term that one of its stores knows. */
   readonly term: number;
   /**
@@ -138,6 +148,8 @@ export interface KnownStore {
   readonly answers?: boolean;
   /** Whether the store belongs to another machine. Default: false. */
   readonly isElsewhere?: boolean;
+  /** See `StoreStatus`. Default: false. */
+  readonly isStarting?: boolean;
   readonly problem?: StoreProblem | undefined;
 }
 
@@ -147,16 +159,19 @@ export function clusterStatus(directory: string, replicas: number, known: readon
   const scheduler = schedulerOf(known);
   const records = new Map(scheduler?.inspection!.scheduler!.stores.map((store) => [store.id, store]));
   const answering = new Set(known.filter(isAnswering).map(({ id }) => id));
+  const returned = new Set(known.filter(hasJustReturned).map(({ id }) => id));
   const witnesses = new Map(known.map((store) => [store.id, witnessesOf(store, known)]));
   const machineOf = machinesOf(
     known.map(({ id, address }) => records.get(id) ?? { id, address: address ?? '', state: StoreState.Up }),
   );
-  const stores = known.map(({ id, address, process: pid, inspection, problem }) => ({
+  const stores = known.map(({ id, address, process: pid, inspection, problem, isStarting }) => ({
     id,
     address,
     machine: address === null ? null : machineOf(id),
     process: pid ?? null,
     state: stateOf(address, pid !== undefined || witnesses.get(id) !== undefined, records.get(id)?.state),
+    isStarting: isStarting || undefined,
+    hasJustReturned: returned.has(id) || undefined,
     answers: answering.has(id),
     heardBy: witnesses.get(id),
     snapshotBytes: inspection?.snapshotBytes ?? 0,
@@ -268,7 +283,8 @@ function describeRegion(reported: readonly ReportedPeer[], known: readonly Known
   const unreachable = answering === undefined ? unreachableLeader(reported, term, known) : undefined;
   const leaderId = answering?.store.id ?? unreachable ?? null;
   const behind = answering === undefined ? [] : stalledFollowers(answering, known);
-  const cutOff = leaderId === null ? [] : cutOffFollowers(reported);
+  const cutOff = leaderId === null ? [] : cutOffFollowers(reported, answering);
+  const returning = answering === undefined ? [] : returningFollowers(answering, known);
   const stalled = stores.filter((id) => behind.includes(id) || cutOff.includes(id));
   return {
     id: peer.regionId,
@@ -282,6 +298,7 @@ function describeRegion(reported: readonly ReportedPeer[], known: readonly Known
     leader: leaderId,
     ...(unreachable !== undefined && { leaderAnswers: false }),
     ...(stalled.length > 0 && { stalled }),
+    ...(returning.length > 0 && { returning }),
     term,
     lag: peer.lag,
     bytes: peer.bytes ?? null,

@@ -22,6 +22,7 @@ import { allAddresses, identityOf } from '#server/directory/network-record';
 import { isAnotherCluster, type OtherStores } from './other-stores';
 import type { PlaceOptions } from './place-stores';
 import { schedulerRecord } from './scheduler-record';
+import { whileStarting } from './start-mark';
 import type { PeerInspection, StoreInspection } from '#server/store-process/store-inspection';
 import type { SchedulerMemberOptions } from '#server/store-process/store-messages';
 import { type StoreEnd, StoreProcess, type StoreProgram } from './supervised-store';
@@ -68,6 +69,9 @@ export class LocalCluster {
   private readonly processes = new Map<number, StoreProcess>();
   /** The ids of the stores that should run. */
   private readonly shouldRun = new Set<number>();
+  /** The ids of the stores that load their code and open their data. */
+  private readonly starting = new Set<number>();
+  private isStopping = false;
   /** Why a store has failed, until it starts again. */
   private readonly problems = new Map<number, StoreProblem>();
 
@@ -111,7 +115,9 @@ export class LocalCluster {
       schedulerRecord(known, { directory, founders, changesRegions, replicas, regionMaxBytes }),
       program.solution,
     );
-    const ends = await Promise.allSettled([...this.addresses.keys()].map((storeId) => this.startStore(storeId)));
+    const ends = await whileStarting(directory, () =>
+      Promise.allSettled([...this.addresses.keys()].map((storeId) => this.startStore(storeId))),
+    );
     const errors = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as Error] : []));
     const fatal =
       errors.find((error) => !concernsOneStore(error)) ?? (await this.tooFew(errors.filter(concernsOneStore)));
@@ -147,11 +153,15 @@ export class LocalCluster {
   async startStore(storeId: number): Promise<void> {
     if (this.hasProcess(storeId)) throw new ClusterError(`store ${storeId} runs already`);
     this.problems.delete(storeId);
+    this.starting.add(storeId);
+    this.isStopping = false;
     try {
       await this.launch(storeId);
     } catch (error) {
       if (concernsOneStore(error)) this.problems.set(storeId, { kind: error.kind, message: error.message });
       throw error;
+    } finally {
+      this.starting.delete(storeId);
     }
   }
 
@@ -266,6 +276,7 @@ export class LocalCluster {
       id,
       address: this.addresses.get(id) ?? null,
       process: pidOf(id),
+      isStarting: this.starting.has(id),
       problem: this.problems.get(id),
     }));
     return [...own, ...this.others.all()].sort((left, right) => left.id - right.id);
@@ -278,7 +289,8 @@ export class LocalCluster {
   }
 
   statusFrom(known: readonly KnownStore[]): ClusterStatus {
-    return clusterStatus(this.options.directory, this.record.scheduler?.replicas ?? this.addresses.size, known);
+    const status = clusterStatus(this.options.directory, this.record.scheduler?.replicas ?? this.addresses.size, known);
+    return this.isStopping ? { ...status, isStopping: true } : status;
   }
 
   /** Kills a store immediately, as `kill -9` does. */
@@ -301,6 +313,7 @@ export class LocalCluster {
 
   /** Stops all running stores. */
   async stop(): Promise<void> {
+    this.isStopping = true;
     this.shouldRun.clear();
     await Promise.all([...this.processes.values()].map((store) => store.stop()));
   }

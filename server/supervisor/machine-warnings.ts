@@ -18,6 +18,7 @@ interface PlacedStore {
   readonly machine: string | null;
   readonly process: number | null;
   readonly heardBy?: readonly number[] | undefined;
+  readonly isStarting?: true | undefined;
   readonly state: 'up' | 'down' | 'leaving' | 'tombstone';
 }
 
@@ -87,6 +88,7 @@ function canCommit(group: Group, stores: readonly PlacedStore[]): boolean {
 }
 
 function advice({ stores, replicas, regions, schedulerStalled }: Placement): string {
+  if (stores.some(({ isStarting }) => isStarting)) return 'The reason is that a store is still starting.';
   // `diagnose` says what to do about such a store.
   if (stores.some(({ state }) => state === 'down')) return 'The reason is that a store is down.';
   if (schedulerStalled !== undefined || regions.some(({ stalled }) => stalled !== undefined))

@@ -50,7 +50,7 @@ function unknownStores(groups: readonly Voters[], known: readonly StoreFacts[]):
 function conditionOf(store: StoreStatus): StoreFacts['condition'] {
   const { state, problem } = store;
   if (state === 'tombstone') return 'removed';
-  if (isRunning(store)) return 'running';
+  if (isRunning(store) || store.isStarting) return 'running';
   return problem?.kind === 'missing' || problem?.kind === 'damaged' ? 'lost' : 'down';
 }
 

@@ -31,7 +31,22 @@ export function witnessesOf(store: AskedStore, known: readonly AskedStore[]): nu
   return witnesses.length > 0 ? witnesses : undefined;
 }
 
-/** The stores of a leader's stalled followers, except for those that wait for a snapshot with good reason. */
+export function hasJustReturned(store: AskedStore): boolean {
+  return isAnswering(store) && store.inspection!.hasJustReturned === true;
+}
+
+/** The stores of a leader's followers that have just started or resumed, and have not acknowledged anything since. */
+export function returningFollowers({ store, peer }: ReportedPeer, known: readonly AskedStore[]): number[] {
+  const isUnheard = (id: number): boolean =>
+    peer.stalled?.includes(id) === true || !peer.lag.some(({ storeId }) => storeId === id);
+  const returned = known.filter((other) => other !== store && hasJustReturned(other)).map(({ id }) => id);
+  return returned.filter((id) => peer.stores.includes(id) && isUnheard(id));
+}
+
+/**
+ * The stores of a leader's stalled followers, except for those that have just returned, or wait for a snapshot with
+ * good reason.
+ */
 export function stalledFollowers({ store, peer }: ReportedPeer, known: readonly AskedStore[]): number[] {
   const awaitsSnapshot = (storeId: number): boolean => {
     const follower = known.find(({ id }) => id === storeId);
@@ -39,15 +54,20 @@ export function stalledFollowers({ store, peer }: ReportedPeer, known: readonly 
     const receives = follower && isAnswering(follower) ? follower.inspection!.receivesSnapshot : undefined;
     return peer.pending.includes(storeId) && hears(store, storeId) && receives !== false;
   };
-  return (peer.stalled ?? []).filter((storeId) => !awaitsSnapshot(storeId));
+  const returning = returningFollowers({ store, peer }, known);
+  return (peer.stalled ?? []).filter((storeId) => !returning.includes(storeId) && !awaitsSnapshot(storeId));
 }
 
 /**
  * The stores whose peers hear from no leader. The leader of an idle region cannot name them, because they are not
- * behind it. But they would not acknowledge its next entry.
+ * behind it. But they would not acknowledge its next entry. A leader that is new, or has just returned, may not
+ * have reached them yet.
  */
-export function cutOffFollowers(reported: readonly ReportedPeer[]): number[] {
-  return reported.filter(({ store, peer }) => isAnswering(store) && peer.missesLeader).map(({ store }) => store.id);
+export function cutOffFollowers(reported: readonly ReportedPeer[], leader: ReportedPeer | undefined): number[] {
+  if (leader !== undefined && (leader.peer.isNewLeader === true || hasJustReturned(leader.store))) return [];
+  return reported
+    .filter(({ store, peer }) => isAnswering(store) && peer.missesLeader && !hasJustReturned(store))
+    .map(({ store }) => store.id);
 }
 
 /** The store of a leader that cannot be reached from this machine, but has a follower in `term` that hears from it. */

@@ -1,13 +1,14 @@
 /**
  * Goal: the status page shows what happens in a real cluster, and its buttons work.
- * Method: run the commands as a user types them. Then kill and pause stores from the page, in a headless Chromium.
+ * Method: run the commands as a user types them. Then follow the manual's walkthrough in a headless Chromium.
  */
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
 
+import { PROJECT_ROOT } from '#grader/root';
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
 import { freePorts } from '#server/supervisor/free-ports';
 import { accessibilityProblems } from '#tools/site/playground/testing/page-checks';
@@ -17,21 +18,35 @@ import { runTypekv } from '../cli/testing/run-typekv';
 /** Elections and starts of processes take long on a busy machine. */
 const SLOW = { timeout: 60_000 };
 
+/** The buttons that a section of the manual tells its reader to press, in their order. */
+function buttonsOf(file: string, heading: string): string[] {
+  const section = readFileSync(join(PROJECT_ROOT, 'docs', file), 'utf8')
+    .split(`# ${heading}\n`)[1]!
+    .split('\n#')[0]!;
+  return Array.from(section.matchAll(/(?:click|press)\s+\*\*(.+?)\*\*/gi), ([, label]) => label!);
+}
+
 describeInBrowser('the status page', () => {
   let directory: string;
   let browser: BrowserContext;
   let page: Page;
   let address: string;
+  let port: number;
   /** Collects errors and requests to other hosts. The list must stay empty. */
   const complaints: string[] = [];
 
   const cluster = async (...words: string[]): Promise<string> =>
     (await runTypekv('cluster', ...words, '--directory', directory)).stdout;
 
+  async function start(): Promise<void> {
+    await cluster('--detach', '--solution', 'reference', '--base-port', `${port}`, '--status-port', `${port + 3}`);
+    address = (await cluster('open')).trim();
+  }
+
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'typekv-page-'));
-    await cluster('--detach', '--solution', 'reference', '--base-port', String(await freePorts(3)));
-    address = (await cluster('open')).trim();
+    port = await freePorts(4);
+    await start();
     browser = await chromium.launchPersistentContext(join(directory, 'profile'), CHROMIUM);
     page = await browser.newPage();
     page.on('pageerror', ({ message }) => complaints.push(message));
@@ -51,30 +66,69 @@ describeInBrowser('the status page', () => {
   const store = (id: number) => page.locator('.store', { hasText: `Store ${id}` });
   const press = (name: string) => page.getByRole('button', { name }).click(SLOW);
 
-  test('the death of a leader, the election and the return of the store are visible without a reload', async () => {
-    const leader = page.locator('#regions .cell.leader');
-    await leader.waitFor(SLOW);
+  const untilState = (id: number, state: string) => store(id).getByText(state, { exact: true }).waitFor(SLOW);
+  const untilHealth = (start: string) => page.locator('#health', { hasText: new RegExp(`^${start}`) }).waitFor(SLOW);
+  const kv = async (...words: string[]) => (await runTypekv('kv', ...words, '--directory', directory)).stdout;
+
+  test("lab2b's walkthrough works with its words for the buttons", async () => {
+    const [startLoad, kill, restart, ...others] = buttonsOf('lab2b.md', 'Run your own cluster');
+    expect(others).toEqual([]);
+    const pressOn = (id: number, label: string) => store(id).getByText(label, { exact: true }).click(SLOW);
+    expect(await kv('put', 'seat', 'Alice')).toBe('OK\n');
+    await untilHealth('Healthy');
     const id = Number(/leader store (\d+)/.exec((await page.locator('.region').getAttribute('title'))!)![1]);
-    await press(`Kill store ${id}`);
-    await store(id).getByText('down').waitFor(SLOW);
-    await page.locator(`.region:not([title*="store ${id}"]):not([title*="no leader"])`).waitFor(SLOW);
+    await press(startLoad!);
+    await page.locator('#rate', { hasText: /^[1-9]/ }).waitFor(SLOW);
+
+    await pressOn(id, kill!);
+    await untilState(id, 'down');
+    await untilHealth(`Degraded: store ${id} is`);
     await page.locator('#activities').getByText(`Store ${id} was killed.`).waitFor(SLOW);
+    await page.locator('#rate', { hasText: /^[1-9]/ }).waitFor(SLOW);
     expect(await accessibilityProblems(page)).toEqual([]);
-    await press(`Restart store ${id}`);
-    await store(id).getByText('up').waitFor(SLOW);
+    expect(await kv('get', 'seat')).toBe('Alice\n');
+
+    await pressOn(id, restart!);
+    await untilHealth('Healthy');
     await page.locator('#activities').getByText(`Store ${id} was restarted.`).waitFor(SLOW);
+
+    for (const each of [1, 2]) await pressOn(each, kill!);
+    await untilHealth('Unavailable');
+    await page.locator('#rate', { hasText: /^0 now/ }).waitFor(SLOW);
+    await pressOn(1, restart!);
+    await page.locator('#rate', { hasText: /^[1-9]/ }).waitFor(SLOW);
   });
 
-  test('a paused store does not answer until it is resumed', async () => {
+  test("the chart's marks do not cross its labels", async () => {
+    const chart = (await page.locator('#rates svg').boundingBox())!;
+    const labels = await Promise.all((await page.locator('#rates p').all()).map((label) => label.boundingBox()));
+    expect(labels.filter((box) => box!.y < chart.y + chart.height && box!.y + box!.height > chart.y)).toEqual([]);
+  });
+
+  test('if all stores are down, the page and the command say so, and the advice starts them', async () => {
+    await press('Stop load');
+    for (const id of [1, 3]) await press(`Kill store ${id}`);
+    await untilHealth('All stores are down');
+    expect(await page.locator('#health').getAttribute('class')).toBe('bad');
+    expect(await page.locator('#region').textContent()).toContain('The regions are unknown');
+    expect(await cluster('status')).toContain('All stores are down');
+    const advice = (await page.locator('#warnings').textContent())!;
+    for (const [, words] of advice.matchAll(/npx typekv (cluster restart-store .*)/g))
+      expect(await runTypekv(...words!.split(' '))).toMatchObject({ status: 0 });
+    await untilHealth('Healthy');
+  });
+
+  test('a paused store does not answer until it is resumed, and the button keeps the focus', async () => {
     await press('Pause store 2');
-    await store(2).getByText('does not answer').waitFor(SLOW);
+    await untilState(2, 'does not answer');
+    expect(await page.evaluate('document.activeElement.ariaLabel')).toBe('Resume store 2');
     await press('Resume store 2');
-    await store(2).getByText('up').waitFor(SLOW);
+    await untilState(2, 'up');
   });
 
   test('a button makes load until it is stopped, and the page fits a projector of 720 lines', async () => {
     await page.setViewportSize({ width: 1280, height: 720 });
-    await press('Start load');
+    await press(buttonsOf('cluster.md', 'The status page')[0]!);
     await page.getByText(/^Requests: [1-9][\d,]* answered/).waitFor(SLOW);
     expect(await page.locator('.region .key').allTextContents()).toEqual(['first', 'last']);
     expect(await page.evaluate('document.documentElement.scrollHeight')).toBe(720);
@@ -101,5 +155,23 @@ describeInBrowser('the status page', () => {
     await press('Pause store 3');
     await store(3).getByText('does not answer').waitFor(SLOW);
     expect(await cluster('stop')).toContain('Stopped.');
+  });
+
+  test('the page of a stopped cluster marks its values as old, and offers no button and no advice', async () => {
+    await untilHealth('The cluster is stopped');
+    expect(await page.locator('.badge.state').allTextContents()).toEqual(['unknown', 'unknown', 'unknown']);
+    expect(await page.locator('#outdated').isVisible()).toBe(true);
+    expect(await page.locator('#warnings').isVisible()).toBe(false);
+    expect(await page.locator(':is(#load, .store button):not([aria-disabled=true])').count()).toBe(0);
+    expect(await page.locator('#health').textContent()).toContain(`cluster open --directory ${directory}`);
+    expect((await runTypekv('cluster', 'status', '--directory', directory)).stderr).toMatch(/it\sis\sstopped/);
+  });
+
+  test('after a restart on the same port, the new address works in the old tab', async () => {
+    await start();
+    await untilHealth('This address is incomplete, or from an earlier start');
+    await page.evaluate(`location.href = '${address}'`);
+    await untilHealth('Healthy');
+    expect(await page.locator('#outdated').isVisible()).toBe(false);
   });
 });

@@ -1,8 +1,11 @@
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
+import { type ClusterHealth, healthOf } from '#server/supervisor/health';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
 import { requestCount, type StoreMetrics } from '#server/store-process/store-metrics';
 
 import { adviceFor, describeStalled, describeUnreachable, reasonsOf } from '#operations/cluster/advice';
+import { clusterCommand } from '#operations/cluster/describe-diagnosis';
+import { describeHealth } from '#operations/cluster/describe-health';
 
 import type { Activity, ActivityLog } from './activity-log';
 import type { LoadState, SampleLoad } from './sample-load';
@@ -13,6 +16,11 @@ export interface PageState {
   /** In milliseconds since 1970. */
   readonly at: number;
   readonly cluster: ClusterStatus;
+  readonly health: ClusterHealth;
+  /** The health in one sentence. */
+  readonly headline: string;
+  /** The command that prints the address of the page. */
+  readonly openCommand: string;
   /** Why stores do not work, and what to do. */
   readonly advice: readonly string[];
   /** The stores that have a process, by their ids. */
@@ -42,10 +50,14 @@ export async function pageState(
     inspection === undefined ? [] : [[id, processState(answers, inspection.metrics)] as const],
   );
   const status = cluster.statusFrom(stores);
-  const isDisturbed = hasDisturbance(log.activities, Date.now());
+  const health = healthOf(status);
+  const isDisturbed = health.verdict === 'starting' || hasDisturbance(log.activities, Date.now());
   return {
     at: Date.now(),
     cluster: status,
+    health,
+    headline: describeHealth(health, status),
+    openCommand: clusterCommand(status.directory, ['open']),
     advice: [
       ...reasonsOf(status),
       ...describeUnreachable(status),

@@ -4,7 +4,7 @@ import { TRACE_COLORS } from '#harness/theme/trace-colors';
 const SUMMARY = `<h1>Cluster</h1>
 <p id="health" role="status">Connecting …</p>
 <p id="load-state"></p>
-<button type="button" id="load" class="main" disabled>Start load</button>`;
+<button type="button" id="load" class="main" aria-disabled="true">Start load</button>`;
 
 /** The static HTML of the status page. Its script fetches the data and inserts it as text. */
 export const PAGE = `<!doctype html>
@@ -21,6 +21,7 @@ export const PAGE = `<!doctype html>
 </head>
 <body>
 ${topBar({ content: SUMMARY })}
+<p id="outdated" hidden></p>
 <p id="warnings" role="status" hidden></p>
 <p id="problem" role="alert" hidden></p>
 <main>
@@ -63,9 +64,12 @@ p, h1, h2, dl, dd { margin: 0; }
 .top { flex-wrap: wrap; gap: 0 14px; min-height: 48px; }
 .top .logo { margin: 0; }
 h1 { color: var(--soft); font-size: 20px; font-weight: 400; }
-#health { flex: 1; color: var(--green); font-weight: 700; }
+#health { flex: 1; font-weight: 700; }
+#health.good { color: var(--green); }
 #health.bad { color: var(--red); }
-#warnings { padding: 8px var(--gutter); background: var(--yellow-soft); overflow-wrap: anywhere;
+.outdated main { filter: grayscale(1); }
+#load[aria-disabled='true'] { border-color: var(--line); background: none; color: var(--soft); }
+#warnings, #outdated { padding: 8px var(--gutter); background: var(--yellow-soft); overflow-wrap: anywhere;
   white-space: pre-line; }
 #problem { padding: 8px var(--gutter); background: var(--red-soft); color: var(--red); overflow-wrap: anywhere; }
 #load-state { color: var(--soft); font-size: 14px; overflow-wrap: anywhere; }
@@ -84,7 +88,7 @@ h2 { margin-bottom: 3px; font-size: 16px; line-height: inherit; letter-spacing: 
   font-weight: 600; }
 .up .badge.state { background: var(--green-soft); color: var(--green); }
 :is(.down, .paused) .badge.state { background: var(--red); color: var(--on); }
-.leaving .badge.state { background: var(--candidate); color: var(--on-candidate); }
+:is(.leaving, .busy) .badge.state { background: var(--candidate); color: var(--on-candidate); }
 .store dl { display: grid; grid-template-columns: repeat(3, auto); justify-content: space-between; gap: 2px 10px;
   margin: 2px 0 6px; line-height: 1.2; font-variant-numeric: tabular-nums; }
 .store dt { color: var(--soft); font-size: 13px; }
@@ -137,7 +141,7 @@ h2 { margin-bottom: 3px; font-size: 16px; line-height: inherit; letter-spacing: 
 #rate { float: right; font-variant-numeric: tabular-nums; }
 #rates { position: relative; border: 1px solid var(--line); border-radius: var(--radius-box);
   background: var(--card); }
-#rates svg { position: absolute; width: 100%; height: calc(100% - 23px); }
+#rates svg { position: absolute; top: 23px; width: 100%; height: calc(100% - 46px); }
 #rates .area { fill: var(--blue-soft); stroke: none; }
 #rates .line { fill: none; stroke: var(--blue); stroke-width: 2; vector-effect: non-scaling-stroke; }
 #rates .mark { stroke: var(--red); stroke-width: 1.5; stroke-dasharray: 4 3; vector-effect: non-scaling-stroke; }

@@ -13,7 +13,7 @@ interface LastAnswer {
   readonly atMs: number;
 }
 
-/** The maximum time that `look` waits for busy or paused stores. */
+/** How long `look` waits for busy or paused stores, if the last look was a moment ago. */
 const WAIT_MS = 250;
 
 /** A store that has not answered for this long is shown as unresponsive. A store that is merely busy answers sooner. */
@@ -23,6 +23,7 @@ const SILENT_MS = 1_500;
 export class StoreWatch {
   private readonly answers = new Map<number, LastAnswer>();
   private readonly asked = new Map<number, Promise<void>>();
+  private lookedAtMs = -Infinity;
 
   constructor(private readonly cluster: Pick<LocalCluster, 'stores' | 'inspect'>) {}
 
@@ -32,9 +33,12 @@ export class StoreWatch {
     // Only an answer tells that a store of another machine runs, so we must keep asking it.
     const mayAnswer = stores.filter(({ process, isElsewhere }) => process !== undefined || isElsewhere === true);
     const all = Promise.all(mayAnswer.map(({ id, process }) => this.ask(id, process)));
+    // After a break, all answers are old. A busy store then needs its full time, or it would be called silent.
+    const waitMs = start - this.lookedAtMs < SILENT_MS ? WAIT_MS : SILENT_MS;
     let timer: NodeJS.Timeout | undefined;
-    await Promise.race([all, new Promise((resolve) => (timer = setTimeout(resolve, WAIT_MS)))]);
+    await Promise.race([all, new Promise((resolve) => (timer = setTimeout(resolve, waitMs)))]);
     clearTimeout(timer);
+    this.lookedAtMs = performance.now();
     return stores.map((store) => {
       const last = this.answers.get(store.id);
       // Discard the cached answer if the store has restarted since then.
