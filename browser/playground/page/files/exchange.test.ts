@@ -8,6 +8,11 @@ function archive(encoding: BufferEncoding): File {
 }
 
 test('an import keeps every character, or is refused with the name of the file', async () => {
-  expect(await readZip(archive('utf8'))).toEqual({ 'lab1/raw-api.ts': '\n// Größe' });
-  await expect(readZip(archive('latin1'))).rejects.toThrow('labs/lab1/raw-api.ts cannot be read: line 2 has bytes');
+  expect((await readZip(archive('utf8'), {})).files).toEqual(new Map([['lab1/raw-api.ts', '\n// Größe']]));
+  await expect(readZip(archive('latin1'), {})).rejects.toThrow('labs/lab1/raw-api.ts cannot be read: line 2 has bytes');
+});
+
+test('an empty file, a text and half an archive are refused by name', async () => {
+  for (const content of ['', 'some text, '.repeat(20), archive('utf8').slice(0, 80)])
+    await expect(readZip(new File([content], 'my.zip'), {})).rejects.toThrow('my.zip is not a zip archive');
 });

@@ -4,7 +4,7 @@ import { NotText, decodeText, encodingProblem } from '#kit/decode-text';
 
 import type { Files } from '../../program/interface';
 import type { Destination } from './replace-files';
-import { inCheckout, solutionFiles } from './solution-paths';
+import { type FoundSolution, inCheckout, solutionFiles } from './solution-paths';
 
 /** Lets the user save files as an archive, which can be unpacked in a project. */
 export function downloadZip(files: Files): void {
@@ -20,27 +20,38 @@ export function downloadZip(files: Files): void {
 }
 
 /** The solution in an archive. @throws if it is no zip archive */
-export async function readZip(archive: File): Promise<Files> {
-  return decoded(solutionFiles(new Map(Object.entries(unzipSync(new Uint8Array(await archive.arrayBuffer()))))));
+export async function readZip(archive: File, stubs: Files): Promise<FoundSolution<string>> {
+  const { files, helpers } = solutionFiles(await unzip(archive), stubs);
+  return { files: decoded(files), helpers };
+}
+
+async function unzip(archive: File): Promise<ReadonlyMap<string, Uint8Array>> {
+  const bytes = new Uint8Array(await archive.arrayBuffer());
+  try {
+    return new Map(Object.entries(unzipSync(bytes)));
+  } catch (error) {
+    const advice = 'If another program can unpack it, choose Open a folder.';
+    throw new Error(`${archive.name} is not a zip archive, or it is damaged or encrypted. ${advice}`, { cause: error });
+  }
 }
 
 /** The solution in a folder that the user has selected. */
-export async function readFolder(selected: readonly File[]): Promise<Files> {
-  const files = solutionFiles(new Map(selected.map((file) => [file.webkitRelativePath, file])));
+export async function readFolder(selected: readonly File[], stubs: Files): Promise<FoundSolution<string>> {
+  const { files, helpers } = solutionFiles(new Map(selected.map((file) => [file.webkitRelativePath, file])), stubs);
   const contents = await Promise.all(
     [...files].map(async ([path, file]) => [path, new Uint8Array(await file.arrayBuffer())] as const),
   );
-  return decoded(new Map(contents));
+  return { files: decoded(new Map(contents)), helpers };
 }
 
 /** @throws if a file would lose characters, because the playground may later save it over the original */
-function decoded(files: ReadonlyMap<string, Uint8Array>): Files {
+function decoded(files: ReadonlyMap<string, Uint8Array>): ReadonlyMap<string, string> {
   const texts = [...files].map(([path, bytes]) => {
     const problem = encodingProblem(bytes);
     if (problem !== undefined) throw new Error(`labs/${path} cannot be read: ${problem}.`);
     return [path, decodeText(bytes)] as const;
   });
-  return Object.fromEntries(texts);
+  return new Map(texts);
 }
 
 declare global {

@@ -5,6 +5,7 @@ import type { Files } from '../../program/interface';
 import { downloadZip, pickFolder, readFolder, readZip } from './exchange';
 import type { OwnFiles } from './own-files';
 import { type Copied, replaceFiles } from './replace-files';
+import type { FoundSolution } from './solution-paths';
 
 const NOTHING_EDITED = 'You have not edited a file yet, so there is nothing to save.';
 
@@ -38,22 +39,21 @@ export function filesMenu({ stubs, edited, replace, own, say }: FilesMenuOptions
     }
   }
 
-  const open = async (read: Promise<Files>): Promise<string> => {
-    const opened = await read;
-    if (Object.keys(opened).length === 0)
-      return 'No files of a part were found there. Select labs/, or an archive of it.';
-    const copied = await replaceFiles(opened, stubs, {
+  const open = async (read: Promise<FoundSolution<string>>): Promise<string> => {
+    const { files, helpers } = await read;
+    if (files.size === 0) return 'No files of a part were found there. Select labs/, or an archive of it.';
+    const copied = await replaceFiles(Object.fromEntries(files), stubs, {
       where: 'in the playground',
       read: async (path) => edited()[path],
       write: async (path, text) => replace(path, text),
     });
     const undo = copied.written.length === 0 ? '' : ' To undo this in a file, press Ctrl+Z in it.';
-    return `${quantity(copied.written.length, 'file')} replaced.${undo}${notReplaced(copied)}`;
+    return `${quantity(copied.written.length, 'file')} replaced.${undo}${notReplaced(copied)}${notOpened(helpers)}`;
   };
   const picker = (
     label: string,
     attributes: Readonly<Record<string, string>>,
-    read: (selected: readonly File[]) => Promise<Files>,
+    read: (selected: readonly File[]) => Promise<FoundSolution<string>>,
   ): Node => {
     const input = element('input', { type: 'file', 'aria-label': label, ...attributes });
     input.hidden = true;
@@ -84,7 +84,16 @@ export function filesMenu({ stubs, edited, replace, own, say }: FilesMenuOptions
     );
   };
   menu.addEventListener('keydown', ({ key }) => {
-    if (key === 'Escape') menu.open = false;
+    if (key !== 'Escape') return;
+    menu.open = false;
+    menu.querySelector('summary')!.focus();
+  });
+  addEventListener('pointerdown', (event) => {
+    if (!event.composedPath().includes(menu)) menu.open = false;
+  });
+  // A click in a frame, such as the lesson, does not reach this page, but takes its focus.
+  addEventListener('blur', () => {
+    if (document.activeElement instanceof HTMLIFrameElement) menu.open = false;
   });
   menu.append(
     element('summary', {}, 'Files'),
@@ -97,8 +106,8 @@ export function filesMenu({ stubs, edited, replace, own, say }: FilesMenuOptions
       button('Delete this file …', {}, () => void act(() => own.delete())),
       button('Download as zip', {}, () => void act(download)),
       typeof showDirectoryPicker === 'function' ? button('Save in a folder …', {}, () => void act(save)) : undefined,
-      picker('Open a zip', { accept: '.zip' }, ([archive]) => readZip(archive!)),
-      picker('Open a folder', { webkitdirectory: '' }, readFolder),
+      picker('Open a zip', { accept: '.zip' }, ([archive]) => readZip(archive!, stubs)),
+      picker('Open a folder', { webkitdirectory: '' }, (selected) => readFolder(selected, stubs)),
     ),
   );
   return menu;
@@ -106,6 +115,14 @@ export function filesMenu({ stubs, edited, replace, own, say }: FilesMenuOptions
 
 function notReplaced({ kept }: Copied): string {
   return kept.length === 0 ? '' : ` Not replaced: ${listed(kept)}.`;
+}
+
+function notOpened(helpers: readonly string[]): string {
+  if (helpers.length === 0) return '';
+  return (
+    ` Not opened: ${listed(helpers)}. The playground has no shared helpers. ` +
+    'Move each one into the folder of the first part that imports it, correct the imports, and open your code again.'
+  );
 }
 
 function listed(paths: readonly string[]): string {

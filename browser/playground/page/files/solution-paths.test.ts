@@ -1,8 +1,39 @@
-import { problemOfNewPath, solutionFiles } from './solution-paths';
+import { type FoundSolution, problemOfNewPath, solutionFiles } from './solution-paths';
+
+const STUBS = { 'lab1/raw-api.ts': '', 'lab2a/log.ts': '' };
+
+function find(...paths: readonly string[]): FoundSolution<string> {
+  return solutionFiles(new Map(paths.map((path) => [path, path])), STUBS);
+}
 
 function pathsIn(...paths: readonly string[]): readonly string[] {
-  return [...solutionFiles(new Map(paths.map((path) => [path, ''])))].map(([path]) => path);
+  return [...find(...paths).files.keys()];
 }
+
+test('the names of the folders around a project, and the kind of slash, do not matter', () => {
+  const project = [
+    'reference/lab1/raw-api.ts',
+    'kit/a.ts',
+    'labs/lab1/raw-api.ts',
+    'labs/lab1/lab2a/own.ts',
+    'labs/util.ts',
+  ];
+  const names = ['', 'lab1/', 'lab2a/', 'labs/', 'reference/', 'my kv/'];
+  for (const around of names.flatMap((outer) => names.map((inner) => outer + inner)))
+    for (const slash of ['/', '\\']) {
+      const written = (path: string): string => (around + path).replaceAll('/', slash);
+      const files = ['lab1/raw-api.ts', 'lab1/lab2a/own.ts'].map((path) => [path, written(`labs/${path}`)] as const);
+      expect(find(...project.map(written))).toEqual({ files: new Map(files), helpers: ['util.ts'] });
+    }
+});
+
+test('the attributes that macOS adds to an archive are no code', () => {
+  expect(pathsIn('__MACOSX/labs/lab1/._a.ts', 'labs/lab1/._a.ts', 'labs/lab1/a.ts')).toEqual(['lab1/a.ts']);
+});
+
+test('two solutions are refused by name', () => {
+  expect(() => find('old/labs/lab1/raw-api.ts', 'new/labs/lab1/raw-api.ts')).toThrow('both old/labs/ and new/labs/');
+});
 
 test('the parts are found in labs/, in a folder around it, and in an archive with more folders', () => {
   expect(pathsIn('lab1/raw-api.ts')).toEqual(['lab1/raw-api.ts']);
