@@ -22,24 +22,48 @@ type Anchor = readonly [token: Token, line: number, column: number];
  * @throws SyntaxError whose message ends with the position in the source: `(12:5)`
  */
 export function onSourceLines(code: string): string {
+  return layOut(code).text;
+}
+
+/**
+ * Maps a place in the result of `onSourceLines` to its column in the source, from 0. That column is `undefined` in the
+ * first line, which the loader shares with a wrapper.
+ * @throws as `onSourceLines` does
+ */
+export function sourceColumns(code: string): (place: CodePlace) => number | undefined {
+  const { moves } = layOut(code);
+  return ({ line, column }) =>
+    line === 1 ? undefined : moves.findLast((move) => move.line === line && move.column <= column)?.sourceColumn;
+}
+
+/** The place of a token in the new layout, and its column in the source. */
+interface Move extends CodePlace {
+  readonly sourceColumn: number;
+}
+
+function layOut(code: string): { readonly text: string; readonly moves: readonly Move[] } {
   const map = JSON.parse(atob(code.slice(code.lastIndexOf(',') + 1))) as { readonly mappings: string };
   const mappings = decode(map.mappings);
   const tokens = tokenize(code, mappings);
   const anchors = inOrder(findAnchors(tokens, mappings));
-  const lines = new Map(anchors.map(([token, line]) => [token, line]));
-  let [result, line, wanted] = ['', 1, 1];
+  const places = new Map(anchors.map(([token, line, column]) => [token, { line, column }]));
+  const moves: Move[] = [];
+  let [result, line, lineStart, wanted] = ['', 1, 0, 1];
   for (const [i, token] of tokens.entries()) {
     const previous = tokens[i - 1];
-    wanted = lines.get(token) ?? wanted;
+    const place = places.get(token);
+    wanted = place?.line ?? wanted;
     if (token === anchors[0]?.[0]) result += SOURCE_START;
     if (wanted > line && (previous === undefined || canBreak(code, previous, token))) {
       result += '\n'.repeat(wanted - line);
-      line = wanted;
+      [line, lineStart] = [wanted, result.length];
     } else if (previous?.end !== token.start) result += ' ';
+    if (place?.line === line) moves.push({ line, column: result.length - lineStart, sourceColumn: place.column });
     result += code.slice(token.start, token.end);
+    if (token.loc!.end.line > token.loc!.start.line) lineStart = result.length - token.loc!.end.column;
     line += token.loc!.end.line - token.loc!.start.line;
   }
-  return result;
+  return { text: result, moves };
 }
 
 function tokenize(code: string, mappings: SourceMapMappings): readonly Token[] {

@@ -26,6 +26,7 @@ import type {
   GradeRequest,
 } from './interface';
 import { samplePassedRun } from './sample-run';
+import { columnCorrector } from './source-columns';
 
 /**
  * Grades a part as `npx typekv grade` does, but skips the tests that need a Node process and so cannot run in a
@@ -33,7 +34,7 @@ import { samplePassedRun } from './sample-run';
  */
 export async function gradePart(
   pool: GradePool,
-  { part, tests: only, assumed, help }: GradeRequest,
+  { part, tests: only, assumed, help, precompiled }: GradeRequest,
   events: GradeEvents,
 ): Promise<GradeOutcome> {
   const begun = performance.now();
@@ -47,7 +48,12 @@ export async function gradePart(
     solution: findSolution('labs', EDITION),
     assumed: selection.assumed,
   };
-  const resultOf = (run: TestRun): TestResult => testResult(run, { code, reportOf: () => null });
+  const correct = columnCorrector(precompiled);
+  const corrected = (test: TestResult): TestResult =>
+    test.failure === undefined
+      ? test
+      : { ...test, failure: { ...test.failure, message: correct(test.failure.message) } };
+  const resultOf = (run: TestRun): TestResult => corrected(testResult(run, { code, reportOf: () => null }));
   const budget = gradeBudget(simulated.tests);
   const shareDone = progressOf(simulated);
   const folders = foldersFor(code.solution, selection.parts, selection.assumed);
@@ -70,8 +76,8 @@ export async function gradePart(
     reportOf: () => null,
   });
   return {
-    result: parts[0]!,
-    failures: describeFailures(parts[0]!.tests, runs, code),
+    result: { ...parts[0]!, tests: parts[0]!.tests.map(corrected) },
+    failures: describeFailures(parts[0]!.tests, runs, code, correct),
     order: orderOf(parts[0]!.tests),
     elsewhere: elsewhere(selection),
     sample: await samplePassedRun(pool, folders, runs),
@@ -113,12 +119,14 @@ function describeFailures(
   tests: readonly TestResult[],
   runs: readonly TestRun[],
   code: GradedCode,
+  correctColumns: (message: string) => string,
 ): GradeOutcome['failures'] {
   const details = reasonsOf(tests, code.course)
     .flat()
     .map((failed): readonly [string, FailureDetails] => {
       const run = runs.find(({ test }) => test.id === failed.id)!;
-      const report = run.explanation && visibleTexts(reportData(run, run.explanation, seedOf(run), code));
+      const data = run.explanation && visibleTexts(reportData(run, run.explanation, seedOf(run), code));
+      const report = data && { ...data, message: correctColumns(data.message) };
       return [failed.id, { help: helpFor(failed, code), report, run: failedRun(run) }];
     });
   return Object.fromEntries(details);
