@@ -23,6 +23,9 @@ export interface Assumed {
   readonly files: Files;
 }
 
+/** The storage has this key while the box is ticked. */
+const KEY = 'typekv-playground-assumes';
+
 const NOTHING: Assumed = { parts: [], files: {} };
 
 /**
@@ -32,6 +35,19 @@ const NOTHING: Assumed = { parts: [], files: {} };
 export class AssumedParts {
   private readonly box = element('input', { type: 'checkbox' });
   readonly choice = element('label', {}, this.box, ' Take earlier parts from the reference');
+
+  /** @param storage `undefined` if the browser's storage is unavailable */
+  constructor(storage: Storage | undefined) {
+    this.box.checked = storage?.getItem(KEY) === 'true';
+    this.box.addEventListener('change', () => {
+      try {
+        if (this.box.checked) storage?.setItem(KEY, 'true');
+        else storage?.removeItem(KEY);
+      } catch {
+        // The storage is full. The choice holds until the page is closed.
+      }
+    });
+  }
 
   /**
    * Updates the checkbox when `part` is selected. It is hidden if no earlier parts can be taken from the reference

@@ -13,6 +13,7 @@ import { openDebugger } from './open-debugger';
 import { precompileSolution } from './precompile-solution';
 import { ReportPane } from './report-pane';
 import { ResultView } from './result-view';
+import type { GradedWork } from './tasks/passed-tests';
 import type { TypeChecker } from './type-checker';
 
 export interface GradingOptions {
@@ -27,14 +28,12 @@ export interface GradingOptions {
   /** Marks the line of a failure in the editor. `undefined` removes the mark. */
   readonly mark: (line: MarkedLine | undefined) => void;
   readonly started: () => void;
-  /** Called at the end of a grade that was not stopped, with its tests, and whether the code was edited since. */
-  readonly graded: (tests: readonly TestResult[], isOutdated: boolean) => void;
+  /** Called at the end of a grade that was not stopped, with whether the graded code was edited since. */
+  readonly graded: (tests: readonly TestResult[], work: GradedWork, isOutdated: boolean) => void;
 }
 
 /** One press of Run: what it grades, and the grade once it has started. */
-interface Attempt {
-  readonly files: Files;
-  readonly assumes: boolean;
+interface Attempt extends GradedWork {
   running?: RunningGrade;
 }
 
@@ -132,7 +131,7 @@ export class PlaygroundGrading {
     this.update(attempt, () => {
       byId('stop').hidden = true;
       this.results.end(outcome);
-      if (outcome !== undefined) this.options.graded(outcome.result.tests, this.isOutdated());
+      if (outcome !== undefined) this.options.graded(outcome.result.tests, attempt, this.isOutdated());
       this.markLine();
     });
   }

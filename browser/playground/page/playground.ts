@@ -15,7 +15,7 @@ import { PlaygroundGrading, loadGrader } from './grading';
 import type { MarkedLine, Place } from './linked-text';
 import { Divider } from './panes/divider';
 import { parseHash, readBookmark, saveBookmark } from './tasks/bookmark';
-import { PassedTests } from './tasks/passed-tests';
+import { type GradedWork, PassedTests, fingerprint } from './tasks/passed-tests';
 import { type Task, type Tasks, type Work, lineOfStub } from './tasks/task';
 import { TaskPane } from './tasks/task-pane';
 import { TypeChecker } from './type-checker';
@@ -27,6 +27,7 @@ declare global {
   var TYPEKV_TASKS: Tasks;
 }
 
+const SAVED = 'Saved in this browser';
 const IN_OTHER_TAB = 'The playground is open in another tab, too. This tab shows the edits that you make there.';
 const MERGED =
   'The lines that differ are between <<<<<<< and >>>>>>>. Keep the ones that you want, and delete these markers.';
@@ -37,7 +38,7 @@ export class Playground {
   private readonly storage = new VersionStorage(openStorage(), Math.random().toString(36).slice(2));
   private readonly files = new SavedFiles(TYPEKV_STUBS, this.storage);
   private readonly warnings = new StorageWarnings(byId('warnings'), (path) => this.merge(path));
-  private readonly assumed = new AssumedParts();
+  private readonly assumed = new AssumedParts(openStorage());
   private readonly passed = new PassedTests(openStorage());
   private readonly tasks = new TaskPane(byId('task'), {
     tasks: TYPEKV_TASKS,
@@ -66,7 +67,7 @@ export class Playground {
       show: (place) => this.showPlace(place),
       mark: (line) => this.mark(line),
       started: () => this.resultPane.setOpen(true),
-      graded: (tests, isOutdated) => this.graded(tests, isOutdated),
+      graded: (tests, work, isOutdated) => this.graded(tests, work, isOutdated),
     });
     const run = (): void => this.grading.start(undefined);
     this.editor = new Editor(byId('editor'), {
@@ -75,7 +76,7 @@ export class Playground {
       moved: () => this.saveBookmark(),
     });
     byId('run').addEventListener('click', run);
-    this.assumed.choice.addEventListener('change', () => this.grading.markOutdated());
+    this.assumed.choice.addEventListener('change', () => this.markOutdated());
     byId('saved').before(this.assumed.choice, this.makeFilesMenu());
     byId('panes').addEventListener('click', (event) => this.followLink(event));
     this.watchStorage();
@@ -127,11 +128,17 @@ export class Playground {
 
   private work(): Work {
     const [files, paths] = [this.files.all(), ownPaths(this.part, this.files.all(), TYPEKV_STUBS)];
-    return { passed: this.passed.ids, files, hasBegun: paths.some((path) => files[path] !== TYPEKV_STUBS[path]) };
+    return {
+      passed: this.passed.idsFor(fingerprint(this.part, { files, assumes: this.assumed.isChosen })),
+      passedLast: this.passed.ids,
+      files,
+      hasBegun: paths.some((path) => files[path] !== TYPEKV_STUBS[path]),
+    };
   }
 
-  private graded(tests: readonly TestResult[], isOutdated: boolean): void {
-    for (const { id, verdict } of tests) this.passed.record(id, verdict === 'pass');
+  private graded(tests: readonly TestResult[], work: GradedWork, isOutdated: boolean): void {
+    const code = fingerprint(this.part, work);
+    for (const { id, verdict } of tests) this.passed.record(id, verdict === 'pass', code);
     this.tasks.follow({ isTyping: isOutdated });
   }
 
@@ -214,6 +221,7 @@ export class Playground {
   }
 
   private showPlace({ path, line, column }: Place): void {
+    if (!this.files.has(path)) return this.say(`labs/${path} was deleted or renamed.`);
     this.openFile(path);
     this.editor.goTo(line, column);
   }
@@ -225,7 +233,7 @@ export class Playground {
   private edited(path: string, text: string): void {
     this.files.write(path, text);
     this.changed(path);
-    this.say(this.files.complete ? 'Saved in this browser' : '');
+    this.say(this.files.complete ? SAVED : '');
   }
 
   private replace(path: string, text: string): void {
@@ -275,12 +283,18 @@ export class Playground {
   private changed(path: string): void {
     this.loadedTypes?.edited(path, this.files.has(path) ? this.files.read(path) : undefined);
     if (path !== this.editor.path) this.editor.checkTypes();
-    this.grading.markOutdated();
+    this.markOutdated();
     this.warn();
+  }
+
+  private markOutdated(): void {
+    this.grading.markOutdated();
+    this.tasks.codeChanged();
   }
 
   private warn(): void {
     const { complete, conflicts } = this.files;
+    if (!complete && byId('saved').textContent === SAVED) this.say('');
     this.warnings.show({ isAvailable: this.storage.isAvailable, complete, conflicts });
   }
 }

@@ -3,7 +3,7 @@
  * Method: open the playground from disk in a browser, and use it as a student would.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import type { Locator, Page } from 'playwright-core';
@@ -16,6 +16,14 @@ import { readPickedFolder, saveInFolder } from './testing/picked-folder';
 import { GRADED_TEST, PlaygroundSite, SOLUTION, paste, playgroundFiles, untilShown } from './testing/playground-site';
 
 const MISTAKE = "throw new Error('a <b>mistake</b>');";
+
+const MANUAL = readFileSync(join(PROJECT_ROOT, 'docs', 'playground.md'), 'utf8');
+
+/** Checks that the manual names a control with these words, and returns them. */
+function inManual(words: string): string {
+  expect(MANUAL).toContain(`**${words}**`);
+  return words;
+}
 
 /** Clicks in one step. A grade that ends replaces the buttons of its results, so it can lose a click of the mouse. */
 function clickDuringGrade(button: Locator): Promise<void> {
@@ -49,7 +57,7 @@ describeInBrowser('the playground', () => {
       .replace(stubOf('write'), 'return this.engine.write(batch, { sync: true });')
       .replace(stubOf('reader'), 'return this.engine.snapshot();');
     await paste(page, 'standalone-storage.ts', written);
-    await task.getByRole('button', { name: 'Test this task' }).click();
+    await task.getByRole('button', { name: inManual('Test this task') }).click();
     await page.getByText(/^\d+ of \d+ points/).waitFor();
     expect(await task.getByRole('heading').first().textContent()).toMatch(/^Task 2/);
     expect(await openFile()).toBe('raw-api.ts');
@@ -129,6 +137,40 @@ describeInBrowser('the playground', () => {
     await page.reload();
     await page.getByRole('textbox', { name: 'Code' }).press('Control+Home');
     await untilShown(page, SOLUTION['raw-api.ts']!.split('\n')[1]!);
+  });
+
+  test('a student skips ahead as the manual says, and the choice and its ticks survive a reload', async () => {
+    const tab = await site.openTab({ path: 'playground.html#lab2b' });
+    const folder = join(PROJECT_ROOT, 'reference', 'lab2b');
+    await tab.getByLabel('Open a folder', { exact: true }).setInputFiles(folder);
+    await tab.getByText(`${readdirSync(folder).length} files replaced`).waitFor();
+    const box = tab.getByRole('checkbox', { name: inManual('Take earlier parts from the reference') });
+    await box.check();
+    await tab.reload();
+    expect(await box.isChecked()).toBe(true);
+    const run = tab.getByRole('button', { name: inManual('Test this task') });
+    const step = tab.getByRole('button', { name: 'Task 1:' });
+    await step.click();
+    await run.click();
+    await tab.getByText(/^\d+ of \d+ points/).waitFor();
+    await tab.reload();
+    expect(await step.textContent()).toBe('1 ✓');
+    await box.uncheck();
+    expect(await step.textContent()).toBe('1 ?');
+    await tab.close();
+  });
+
+  test('each button that the manual names has these words', async () => {
+    const tab = await site.openTab({ path: 'playground.html#lab1/task-1', without: ['grader.js'] });
+    await tab.getByText('Files', { exact: true }).click();
+    const labels = await tab.locator('main :is(button, summary, label)').allTextContents();
+    await tab.close();
+    // The other bold texts are the titles of items, which end with a full stop.
+    const named = [...MANUAL.matchAll(/\*\*(.+?)\*\*/g)].flatMap(([, text]) =>
+      text!.endsWith('.') ? [] : text!.split(', '),
+    );
+    expect(named).toContain('Reset this file');
+    expect(labels.map((label) => label.replace('…', '').trim())).toEqual(expect.arrayContaining(named));
   });
 
   test('the command line continues with a saved folder, and gives the same points', async () => {

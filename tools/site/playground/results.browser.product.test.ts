@@ -82,6 +82,56 @@ describeInBrowser('the results in the playground', () => {
     expect(await results().textContent()).toContain('Only this test ran');
   });
 
+  test('a tick belongs to the code that earned it, also after a reload', async () => {
+    page = await site.openTab({ path: 'playground.html#lab1/task-1' });
+    const step = (): Locator => page.getByRole('button', { name: 'Task 1:' });
+    await paste(page, 'standalone-storage.ts', SOLUTION['standalone-storage.ts']!);
+    await press('Test this task');
+    await points().waitFor();
+    await step().click();
+    expect(await step().textContent()).toBe('1 ✓');
+    await paste(page, 'standalone-storage.ts', '// other code');
+    expect(await step().textContent()).toBe('1 ?');
+    await paste(page, 'standalone-storage.ts', SOLUTION['standalone-storage.ts']!);
+    expect(await step().textContent()).toBe('1 ✓');
+    await page.getByText('Files', { exact: true }).click();
+    await press('Reset this file …');
+    await press('Reset');
+    await page.getByText('Reset labs/').waitFor();
+    expect(await page.locator('#task').innerText()).not.toMatch(/1 [✓?]|of \d+ passed/);
+    await page.reload();
+    expect(await step().textContent()).toBe('1');
+  });
+
+  test('a failure has the printed lines, and the column of its throw', async () => {
+    page = await site.openTab({ path: 'playground.html#lab1/task-1' });
+    const mistake = "console.log('<b>seen</b>', 7);\n    throw new Error('here');";
+    const code = SOLUTION['standalone-storage.ts']!.replace(/^ {2}(?:async )?write\(.*\{$/m, `$&\n${mistake}`);
+    const line = code.split('\n').findIndex((text) => text.includes("'here'")) + 1;
+    await paste(page, 'standalone-storage.ts', code);
+    await press('Test this task');
+    await points().waitFor();
+    expect(await results().innerText()).toMatch(/Printed\s+<b>seen<\/b> 7/);
+    expect(await results().innerText()).toContain(`standalone-storage.ts:${line}:11`);
+  });
+
+  test('a link to a deleted file says so, and opens no tab', async () => {
+    page = await site.openTab();
+    await page.evaluate(`localStorage.setItem('typekv-playground/lab1/own.ts', '\\nthrow new Error("own");')`);
+    await page.reload();
+    await paste(page, 'standalone-storage.ts', "import './own';");
+    await press('Test this task');
+    await points().waitFor();
+    await page.getByRole('tab', { name: 'own.ts' }).click();
+    await page.getByText('Files', { exact: true }).click();
+    await press('Delete this file …');
+    await press('Delete');
+    await page.getByText('Deleted labs/').waitFor();
+    await results().getByRole('button', { name: 'labs/lab1/own.ts' }).first().click();
+    expect(await page.getByRole('tab').allTextContents()).not.toContain('own.ts');
+    expect(await page.locator('#saved').textContent()).toBe('labs/lab1/own.ts was deleted or renamed.');
+  });
+
   test('a click counts although the grade ends while the mouse button is down', async () => {
     // The grade runs as usual, but the test decides when the page gets its outcome.
     const prepare = `{

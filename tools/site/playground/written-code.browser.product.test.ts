@@ -187,6 +187,29 @@ describeInBrowser('written code in the playground', () => {
     await untilShown(tab, SENTENCE);
   });
 
+  test('if another tab clears the storage, the page no longer says that the code is saved', async () => {
+    const [other, tab] = [await openTab(), await openTab()];
+    await paste(tab, 'raw-api.ts', SENTENCE);
+    await other.evaluate('localStorage.clear()');
+    await tab.getByText('Not saved').waitFor();
+    expect(await tab.locator('#saved').textContent()).toBe('');
+  });
+
+  test('a project that is named like a part opens, also with backslashes, and its helpers are named', async () => {
+    const tab = await openTab();
+    await openZip(tab, { 'lab1\\labs\\lab1\\raw-api.ts': SENTENCE, 'lab1\\labs\\util.ts': '' });
+    await tab.locator('#saved:not(:empty)').waitFor();
+    expect(await tab.locator('#saved').textContent()).toMatch(/^1 file replaced.*Not opened: labs\/util\.ts\./);
+    expect(await download(tab)).toEqual({ [API]: SENTENCE });
+  });
+
+  test('a click outside of the Files menu closes it', async () => {
+    const tab = await openTab();
+    await tab.getByText('Files', { exact: true }).click();
+    await tab.locator('label[for=part]').click();
+    expect(await tab.getByRole('button', { name: 'Download as zip' }).isVisible()).toBe(false);
+  });
+
   test('without a storage, the page says so before the first keystroke, and asks before it is closed', async () => {
     const tab = await openTab({ prepare: REFUSE_STORAGE });
     expect(await tab.getByText('does not let the page save').isVisible()).toBe(true);

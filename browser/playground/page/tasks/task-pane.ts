@@ -3,7 +3,7 @@ import { PARTS, type Part } from '#kit/parts';
 
 import { LessonReader } from '../panes/lesson-reader';
 import { taskHash } from './bookmark';
-import { type Task, type Tasks, type Work, currentTask, isDone } from './task';
+import { type Task, type Tasks, type Work, currentTask, isDone, wasDone } from './task';
 
 export interface TaskPaneOptions {
   readonly tasks: Tasks;
@@ -102,7 +102,13 @@ export class TaskPane {
     const done = current === this.shown + 1 ? `“${before.title}”` : 'the tasks before this one';
     if (isTyping) this.show(current);
     else this.choose(current);
-    this.news.textContent = `✓ You have done ${done}.`;
+    if (!isTyping) this.news.textContent = `✓ You have done ${done}.`;
+  }
+
+  /** Removes the ticks that other code has earned. Call it after each change of the code. */
+  codeChanged(): void {
+    this.news.textContent = '';
+    this.showProgress();
   }
 
   private choose(position: number): void {
@@ -136,14 +142,20 @@ export class TaskPane {
   private showProgress(): void {
     const work = this.options.work();
     for (const [position, task] of this.tasks.entries()) {
-      const [step, done] = [this.steps.children[position]!, isDone(task, work)];
-      step.textContent = `${task.number}${done ? ' ✓' : ''}`;
-      step.setAttribute('aria-label', `${task.title}${done ? ' (done)' : ''}`);
-      step.setAttribute('title', task.title);
+      const step = this.steps.children[position]!;
+      const [mark, state] = progressOf(task, work);
+      step.textContent = `${task.number}${mark}`;
+      step.setAttribute('aria-label', `${task.title}${state}`);
+      step.setAttribute('title', `${task.title}${state}`);
       step.setAttribute('aria-current', position === this.shown ? 'step' : 'false');
     }
     this.tests.replaceChildren(...testList(this.task, work));
   }
+}
+
+function progressOf(task: Task, work: Work): readonly [mark: string, state: string] {
+  if (isDone(task, work)) return [' ✓', ' (done)'];
+  return wasDone(task, work) ? [' ?', ' (not tested since the code changed)'] : ['', ''];
 }
 
 function readFirst(page: string): HTMLElement {
@@ -172,7 +184,7 @@ function testList({ tests }: Task, { passed }: Work): readonly HTMLElement[] {
   if (tests.length === 0)
     return [element('p', {}, 'This task has no tests of its own. When you have done it, choose the next one.')];
   const items = tests.map(({ id, title }) => {
-    const [label, mark] = passed.has(id) ? ['passed', '✓'] : ['not passed', '○'];
+    const [label, mark] = passed.has(id) ? ['passed', '✓'] : ['not passed with this code', '○'];
     return element('li', { title: id }, element('span', { role: 'img', 'aria-label': label }, mark), title);
   });
   const count = tests.filter(({ id }) => passed.has(id)).length;

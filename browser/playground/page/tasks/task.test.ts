@@ -23,5 +23,12 @@ test.each([
   ['all tests of a task pass', 3, true, '', ['a', 'b']],
   ['all tasks are done', 3, true, '', ['a', 'b', 'c']],
 ])('if %s, the current task is at position %i', (_, position, hasBegun, text, passed) => {
-  expect(currentTask(TASKS, { hasBegun, files: { 'lab/a.ts': text }, passed: new Set(passed) })).toBe(position);
+  const ids = new Set<string>(passed);
+  expect(currentTask(TASKS, { hasBegun, files: { 'lab/a.ts': text }, passed: ids, passedLast: ids })).toBe(position);
+});
+
+test('an edit does not send the student back to a task that has passed, but a reset does', () => {
+  const tasks = [task(['a'], ['lab: persist']), task(['b'])];
+  const work = { hasBegun: true, passed: new Set<string>(), passedLast: new Set(['a']) };
+  expect(['', STUB].map((text) => currentTask(tasks, { ...work, files: { 'lab/a.ts': text } }))).toEqual([1, 0]);
 });

@@ -31,8 +31,10 @@ export interface Tasks {
 
 /** What a student has done in a part. */
 export interface Work {
-  /** The ids of the tests that passed in their last run. */
+  /** The ids of the tests that passed with the code as it is now. Only these get a tick. */
   readonly passed: ReadonlySet<string>;
+  /** The ids of the tests that passed in their last run, even if the code has changed since. */
+  readonly passedLast: ReadonlySet<string>;
   readonly files: Files;
   /** Whether the student has edited a file of the part. */
   readonly hasBegun: boolean;
@@ -44,14 +46,28 @@ export function isDone(task: Task, { passed, files, hasBegun }: Work): boolean {
   return hasBegun && Object.values(files).every((text) => lineOfStub(task, text) === undefined);
 }
 
-/** The position of the first task that is not done, or of the last task if all are done. */
+/** Whether the tests of a task passed in their last run, and its stubs have not returned since. */
+export function wasDone({ tests, stubs }: Task, { passedLast, files }: Work): boolean {
+  const isStub = (stub: string): boolean => Object.values(files).some((text) => text.includes(callOf(stub)));
+  const isReset = stubs.length > 0 && stubs.every(isStub);
+  return tests.length > 0 && tests.every(({ id }) => passedLast.has(id)) && !isReset;
+}
+
+/**
+ * The position of the first open task, or of the last task if none is open. Work on a task changes the code of those
+ * before it. They lose their ticks, but the student is not sent back to them.
+ */
 export function currentTask(tasks: readonly Task[], work: Work): number {
-  const open = tasks.findIndex((task) => !isDone(task, work));
+  const open = tasks.findIndex((task) => !isDone(task, work) && !wasDone(task, work));
   return open < 0 ? tasks.length - 1 : open;
 }
 
 /** The 1-based line of the first stub of the task in a file; `undefined` if the file has none. */
 export function lineOfStub({ stubs }: Task, text: string): number | undefined {
-  const at = text.split('\n').findIndex((line) => stubs.some((stub) => line.includes(`NotImplemented('${stub}')`)));
+  const at = text.split('\n').findIndex((line) => stubs.some((stub) => line.includes(callOf(stub))));
   return at < 0 ? undefined : at + 1;
+}
+
+function callOf(stub: string): string {
+  return `NotImplemented('${stub}')`;
 }
