@@ -55,6 +55,18 @@ const FIND_HIDDEN_BUTTONS = `[...document.querySelectorAll('.story-figure')].fla
     return isHidden ? [figure.parentElement.id + ', step ' + (step + 1)] : [];
   }))`;
 
+/** Runs in the page. It returns a line for each choice that appears where the main button has just been. */
+const FIND_CHOICES_UNDER_POINTER = `[...document.querySelectorAll('.story-figure')].flatMap((figure) =>
+  [...figure.querySelectorAll('.story-dots i')].flatMap((_, step) => {
+    const main = figure.querySelector('.story-main');
+    const before = main.getBoundingClientRect();
+    (figure.querySelector('[data-choice]') ?? main).click();
+    return [...figure.querySelectorAll('[data-choice]')]
+      .map((choice) => choice.getBoundingClientRect())
+      .filter(({ top, bottom }) => top < before.bottom && bottom > before.top)
+      .map(() => figure.parentElement.id + ', step ' + (step + 2));
+  }))`;
+
 describeInBrowser('the figures', () => {
   const complaints: string[] = [];
   let home: string;
@@ -96,6 +108,11 @@ describeInBrowser('the figures', () => {
 
   test('on a phone, the messages and the buttons of every step are visible together', async () => {
     expect(await (await open('all.html')).evaluate(FIND_HIDDEN_BUTTONS)).toEqual([]);
+  });
+
+  test.each([390, 800, 1280])('in a window of %i pixels, no choice appears where Next was', async (width) => {
+    const page = await open('all.html', { viewport: { width, height: 800 } });
+    expect(await page.evaluate(FIND_CHOICES_UNDER_POINTER)).toEqual([]);
   });
 
   test('the keyboard moves through the steps, but not past a question, whose answer nobody can read yet', async () => {

@@ -105,7 +105,8 @@ ${variable('to', upTo(BANDS_MAX + 1))}
 .story-ask p { font-size: 16px; font-weight: 700; line-height: 22px; }
 .story-ask div { display: flex; flex-wrap: wrap; gap: 8px; margin-top: 10px; }
 .story-side details > :not(summary) { margin-top: 10px; }
-.story-controls { display: flex; align-items: center; gap: 10px; margin-top: auto; }
+/* The buttons are above the text. Below it they would move, and a choice could appear where the reader is clicking. */
+.story-controls { display: flex; order: -1; align-items: center; gap: 10px; }
 .story-dots { display: flex; flex: 1; justify-content: center; gap: 5px; }
 .story-dots i { width: 8px; height: 8px; border: 1px solid var(--edge); border-radius: 50%; }
 .story-dots .story-seen { border-color: var(--ink); background: var(--ink); }
@@ -124,7 +125,7 @@ ${variable('to', upTo(BANDS_MAX + 1))}
   clip-path: inset(50%); }
 .story-auto .story-side:has(.story-controls) { flex-direction: row; align-items: center; gap: 20px; min-height: 104px; }
 .story-auto .story-text { flex: 1; }
-.story-auto .story-controls { margin: 0; }
+.story-auto .story-controls { order: 1; }
 .story-auto :is(.story-back, .story-dots), .story-auto .story-text li:not(.story-now) { display: none; }
 .story-auto .story .story-main { width: 156px; padding-inline: 0; }
 .story-text { display: grid; align-content: start; gap: 12px; }
@@ -192,7 +193,7 @@ ${variable('to', upTo(BANDS_MAX + 1))}
   .story-entries > small { font-size: 12px; line-height: 14px; }
   .story-entries .story-cell { min-height: 20px; padding-inline: 2px; }
   .story-entries .story-cell b { font-size: 11.5px; }
-  .story-side { gap: 0; padding: 10px 10px 4px; }
+  .story-side { gap: 0; padding: 4px 10px 10px; }
   .story-sentences .story-now { gap: 8px; font-size: 15px; line-height: 20px; }
   .story-figure:not(.story-auto) .story-text { gap: 8px; min-height: 60px; }
   .story .story-ask, .story .story-reply { padding: 8px 10px; font-size: 14px; line-height: 19px; }
@@ -200,8 +201,9 @@ ${variable('to', upTo(BANDS_MAX + 1))}
   .story-ask div { gap: 6px; margin-top: 6px; }
   .story .story-ask .story-button { flex-basis: 90px; padding-inline: 4px; font-size: 14px; line-height: 16px; }
   .story-controls { padding-block: 6px; background: var(--card); }
-  /* The buttons stay in view below a long text, except during a question, whose choices they would cover. */
-  .story-side:not(:has(.story-ask)) .story-controls { position: sticky; bottom: 0; }
+  /* The choices need the room. The sentence takes the place of the buttons, and is higher than they are. */
+  .story-side:has(.story-ask) .story-controls { order: 1; }
+  .story-auto .story-controls { position: sticky; bottom: 0; }
   .story-auto .story-side:has(.story-controls) { flex-direction: column; align-items: stretch; gap: 8px; }
   .story-auto .story-text { flex: none; min-height: 70px; }
   .story-auto .story .story-main { flex: 1; }
