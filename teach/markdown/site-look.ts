@@ -8,6 +8,15 @@ export function addSiteLook(markdown: Markdown): void {
   scrollWideTables(markdown);
   keepShortCodeOnOneLine(markdown);
   addCopyButtons(markdown);
+  hideTopicsOfHints(markdown);
+}
+
+/** The words after the links of `About: [Requests](#requests): ReaderClosed.` are for the grader, not for readers. */
+function hideTopicsOfHints(markdown: Markdown): void {
+  markdown.core.ruler.before('inline', 'topics of hints', ({ tokens }) => {
+    for (const token of tokens)
+      if (token.type === 'inline') token.content = token.content.replace(/^(About: .*\]\([^)]*\)):\s.*\.$/s, '$1.');
+  });
 }
 
 /** A table that is wider than the screen can be scrolled separately, also with the keyboard. */

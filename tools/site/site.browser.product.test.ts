@@ -134,4 +134,40 @@ describeInBrowser('the site', () => {
     expect(await accessibilityProblems(page)).toEqual([]);
     expect(complaints).toEqual([]);
   });
+
+  test('an Enter that is pressed while the index loads opens the first result', async () => {
+    await open('course.html');
+    // In one task of the page, so that the index cannot load between the keys.
+    await page.evaluate(`{
+      const field = document.querySelector('#searchField');
+      field.focus();
+      field.value = 'two-phase commit';
+      field.dispatchEvent(new Event('input'));
+      field.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter' }));
+    }`);
+    await page.waitForURL(/lab4b\.html/);
+  });
+
+  test('after Escape, an arrow or a click shows the results again', async () => {
+    await open('course.html');
+    const field = page.getByRole('combobox');
+    await field.fill('lease');
+    for (const reopen of [() => field.press('ArrowDown'), () => field.click()]) {
+      await page.getByRole('listbox').waitFor();
+      await field.press('Escape');
+      expect(await page.getByRole('listbox').isVisible()).toBe(false);
+      await reopen();
+      expect(await page.getByRole('listbox').isVisible()).toBe(true);
+    }
+  });
+
+  test('a hint is still open after Back, and no other one is', async () => {
+    await open('lab1.html');
+    const hint = page.locator('details.hint').nth(2);
+    await hint.locator('summary').first().click();
+    await page.evaluate('new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)))');
+    await open('course.html');
+    await page.goBack();
+    expect([await hint.getAttribute('open'), await page.locator('details.hint[open]').count()]).toEqual(['', 1]);
+  });
 });

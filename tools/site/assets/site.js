@@ -26,6 +26,16 @@
     for (const link of document.querySelectorAll('a[href*="playground.html"]')) link.setAttribute('target', '_top');
   }
 
+  // Hints that the reader has opened are open again after Back. The entry of the browser's history remembers them.
+
+  const hints = [...document.querySelectorAll('details.hint')];
+  const rememberHints = () => history.replaceState({ openHints: hints.map((hint) => hint.hasAttribute('open')) }, '');
+  for (const [i, hint] of hints.entries()) {
+    if (history.state?.openHints?.[i] === true) hint.setAttribute('open', '');
+    hint.addEventListener('toggle', rememberHints);
+  }
+  if (hints.length > 0) addEventListener('hashchange', rememberHints);
+
   // A link to a target inside a closed block opens the block. So does a link to the heading directly above it, unless
   // the block is a hint or an answer.
 
@@ -111,7 +121,7 @@
     const found = findResults(text, location.pathname.split('/').at(-1) ?? '').slice(0, RESULTS_MAX);
     results.replaceChildren(...found.map(resultItem));
     if (text !== '' && found.length === 0) results.append(noResults(text));
-    show(text !== '');
+    show(text !== '' && document.activeElement === input);
     select(found.length > 0 ? 0 : -1);
   }
 
@@ -133,19 +143,25 @@
     active.scrollIntoView({ block: 'nearest' });
   }
 
-  /** @type {Record<string, () => void>} */
+  /** The results may be closed, or not there yet while the index loads. */
+  async function openResult() {
+    if (results.hidden) await search();
+    results.querySelectorAll('a')[selected]?.click();
+  }
+
+  /** @type {Record<string, () => unknown>} */
   const KEYS = {
-    ArrowDown: () => select(selected + 1),
-    ArrowUp: () => select(selected - 1),
-    Enter: () => results.querySelectorAll('a')[selected]?.click(),
+    ArrowDown: () => (results.hidden ? search() : select(selected + 1)),
+    ArrowUp: () => (results.hidden ? search() : select(selected - 1)),
+    Enter: openResult,
     Escape: () => show(false),
   };
 
-  input.addEventListener('focus', loadIndex);
-  input.addEventListener('input', search);
+  for (const name of ['focus', 'click', 'input']) input.addEventListener(name, search);
   input.addEventListener('keydown', (event) => {
     const action = KEYS[event.key];
-    if (results.hidden || action === undefined) return;
+    // A second Escape is left to the browser, which empties the field.
+    if (action === undefined || event.isComposing || (results.hidden && event.key === 'Escape')) return;
     event.preventDefault();
     action();
   });
