@@ -1,4 +1,8 @@
-import { PART_FOLDERS } from '#kit/parts';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { PROJECT_ROOT } from '#grader/root';
+import { PARTS, PART_FOLDERS, pageFile } from '#kit/parts';
 
 import { pageFor, withReference } from './edition-page';
 
@@ -40,6 +44,12 @@ test('only instructors with the reference have the answers', () => {
   expect(pageFor({ ...edition('lab1'), kind: 'instructors' }, page)).toBe(page);
   for (const other of [edition('lab1'), { ...edition(), kind: 'checkout' } as const])
     expect(pageFor(other, page)).toBe('1. Why?\n\n2. How?\n\n');
+});
+
+test.each(PARTS.map(pageFile))('without its answers, %s names the file that has them', (file) => {
+  const page = readFileSync(join(PROJECT_ROOT, file), 'utf8');
+  expect(page).toContain('<details class="answer">');
+  expect(pageFor(edition(), page)).toContain(`the answers in TypeKV's git repository, at the end of its \`${file}\``);
 });
 
 test('a passage that is left open and chosen later gives the same text', () => {
