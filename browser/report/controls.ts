@@ -1,10 +1,13 @@
 import { byId } from './element';
 
-/** Calls `show` with the index of an event when the reader asks for a step of a story in the trace. */
-export function onStoryEvent(parent: HTMLElement, show: (index: number) => void): void {
+/**
+ * Calls `show` with the index of an event when the reader asks for a step of a story in the trace. For a fault without
+ * an event, it also passes the index of the fault.
+ */
+export function onStoryEvent(parent: HTMLElement, show: (index: number, fault?: number) => void): void {
   parent.addEventListener('click', ({ target }) => {
-    const index = (target as HTMLElement).dataset['event'];
-    if (index !== undefined) show(Number(index));
+    const { event, fault } = (target as HTMLElement).dataset;
+    if (event !== undefined) show(Number(event), fault === undefined ? undefined : Number(fault));
   });
 }
 

@@ -29,13 +29,15 @@ function main(): void {
   });
   // The browser itself opens the trace if a search finds text in it.
   details.addEventListener('toggle', () => details.open && (trace ??= buildTrace()));
-  onStoryEvent(document.body, (index) => open().show(index));
+  onStoryEvent(document.body, (index, fault) => (fault === undefined ? open().show(index) : open().showFault(fault)));
   addEventListener(THEME_EVENT, () => trace?.changeTheme());
 }
 
 interface Trace {
   /** Selects the event with this index, and gives the focus to the diagram. */
   show(index: number): void;
+  /** Shows the beginning of the fault with this index, and marks it in the list of faults. */
+  showFault(index: number): void;
   changeTheme(): void;
 }
 
@@ -52,13 +54,27 @@ function buildTrace(): Trace {
   return {
     show(index) {
       keyboard.select(index);
+      markFault(undefined);
+      byId('moment-tab').click();
       byId('lanes').focus({ preventScroll: true });
+    },
+    showFault(index) {
+      view.select(undefined);
+      picture.zoom.reveal(view.run.report.faults[index]!.fromMicros);
+      markFault(index);
+      byId('faults-tab').click();
+      byId('faults-panel').focus({ preventScroll: true });
     },
     changeTheme() {
       palette.forget();
       view.changed('theme');
     },
   };
+}
+
+function markFault(index: number | undefined): void {
+  for (const [i, item] of [...byId('faults-panel').querySelectorAll('li')].entries())
+    item.setAttribute('aria-current', String(i === index));
 }
 
 main();

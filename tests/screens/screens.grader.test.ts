@@ -1,14 +1,29 @@
 /**
  * Goal: no screen changes unnoticed. Method: compare what the commands print with the golden files in this folder.
  * `npm run record:screens` rewrites them. Read each change before you commit it.
+ *
+ * The same commands write reports, so this file also compares the picture of each report with its trace.
  */
+import { falseClaimsIn } from '#harness/report/testing/check-picture';
 import { makeScreens, recordedNames, recordedScreen } from '#tools/screens/screens';
 
 jest.setTimeout(1_800_000);
 
 const screens = new Map<string, string>();
-beforeAll(() => makeScreens(recordedNames(), (name, text) => screens.set(name, text)));
+/** The false claims of each report, by screen. */
+const pictures = new Map<string, string[][]>();
+beforeAll(() =>
+  makeScreens(recordedNames(), (name, text, reports) => {
+    screens.set(name, text);
+    pictures.set(name, reports.map(falseClaimsIn));
+  }),
+);
 
 test.each(recordedNames())('%s is printed as it was recorded', (name) => {
   expect(screens.get(name)).toBe(recordedScreen(name));
+});
+
+test('the picture of each report agrees with its trace', () => {
+  expect([...pictures.values()].flat().length).toBeGreaterThan(screens.size / 2);
+  expect([...pictures].flatMap(([name, claims]) => claims.flat().map((claim) => `${name}, ${claim}`))).toEqual([]);
 });

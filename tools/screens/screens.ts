@@ -7,7 +7,7 @@
  * - `exam/lab4b`: the practice exam about this part of the reference, and its key.
  */
 import { execFile } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 
@@ -18,6 +18,7 @@ import { decodeEntities } from '#grader/next/markdown';
 import { PROJECT_ROOT } from '#grader/root';
 import { STRICT_VARIABLE } from '#grader/run/explain/omissions';
 import { UsageError } from '#grader/usage-error';
+import { DATA_ID, type FailureReport } from '#harness/report/report-data';
 import { copyFiles, discardFiles, makeTemporaryFolder, writeFiles } from '#server/system/files';
 import { treeFiles } from '#server/system/list-files';
 import { readMutant } from '#teach/labs/check/mutant-file';
@@ -59,27 +60,35 @@ export function recordedScreen(name: string): string {
   return read(join(SCREENS_FOLDER, `${name}.txt`));
 }
 
-/** Runs one command per core, and passes each screen to `take` as soon as it is made. */
-export async function makeScreens(names: readonly string[], take: (name: string, text: string) => void): Promise<void> {
+type Take = (name: string, text: string, reports: readonly FailureReport[]) => void;
+
+/** Runs one command per core, and passes each screen to `take` as soon as it is made, with the data of its reports. */
+export async function makeScreens(names: readonly string[], take: Take): Promise<void> {
   const mutants = findMutants();
   const left = names.values();
   const work = async (): Promise<void> => {
-    for (const name of left) take(name, await makeScreen(name, mutants));
+    for (const name of left) {
+      const folder = makeTemporaryFolder('typekv-screen-');
+      try {
+        take(name, await makeScreen(name, mutants, folder), reportsIn(join(folder, 'reports')));
+      } finally {
+        discardFiles(folder);
+      }
+    }
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
 }
 
-async function makeScreen(name: string, mutants: readonly Mutant[]): Promise<string> {
+function makeScreen(name: string, mutants: readonly Mutant[], folder: string): Promise<string> {
   const [group = '', rest = ''] = name.split('/');
-  const folder = makeTemporaryFolder('typekv-screen-');
-  try {
-    if (group === 'exam') return await examText(rest, folder);
-    return await (group in OWN_LABS
-      ? gradeOwnLab({ lab: group, mutant: rest }, folder)
-      : gradeMutant(name, mutants, folder));
-  } finally {
-    discardFiles(folder);
-  }
+  if (group === 'exam') return examText(rest, folder);
+  return group in OWN_LABS ? gradeOwnLab({ lab: group, mutant: rest }, folder) : gradeMutant(name, mutants, folder);
+}
+
+function reportsIn(folder: string): FailureReport[] {
+  const pages = existsSync(folder) ? readdirSync(folder).filter((file) => file.endsWith('.html')) : [];
+  const data = new RegExp(`id="${DATA_ID}">(.*?)</script>`, 's');
+  return pages.map((file) => JSON.parse(data.exec(read(join(folder, file)))![1]!) as FailureReport);
 }
 
 function gradeMutant(id: string, mutants: readonly Mutant[], folder: string): Promise<string> {

@@ -117,6 +117,7 @@ aside { display: flex; flex: 0 0 372px; flex-direction: column; min-height: 0; b
 [role='tabpanel'] pre { margin: 0; line-height: 1.55; font-size: 12px; }
 .time { color: var(--soft); font-variant-numeric: tabular-nums; }
 .faults { padding-left: 20px; display: grid; gap: 8px; }
+.faults [aria-current='true'] { background: var(--blue-soft); }
 .keys { display: grid; grid-template-columns: auto 1fr; gap: 6px 12px; margin-bottom: 12px; }
 .keys dd { margin: 0; }
 #keys-panel p { margin-top: 8px; color: var(--soft); }

@@ -53,6 +53,13 @@ export function transmissionsOf(events: readonly ReportEvent[]): {
     const transmission = endedBy(event, index, sent);
     if (transmission === undefined) return;
     ended.add(transmission.message.number);
+    // If the receiver is down, the trace may record an arrival before the drop. Both are about the same copy.
+    if (transmission.why === 'receiver down') {
+      const { message, endAt } = transmission;
+      const arrival = transmissions.findLastIndex((other) => other.message === message || other.endAt < endAt);
+      if (transmissions[arrival]?.endAt === endAt && transmissions[arrival].end === 'received')
+        transmissions.splice(arrival, 1);
+    }
     transmissions.push(transmission);
   });
   const endOfRun = events.at(-1)?.at ?? 0;

@@ -98,8 +98,10 @@ export interface Step {
   readonly isBroken?: boolean;
   /** Whether a short screen should leave out this step first. */
   readonly isMinor?: boolean;
-  /** The index of the event in the report that this step tells of. */
+  /** The index of the event in the report that this step tells of. With `faultIndex`, that of the next event. */
   readonly event?: number;
+  /** For a fault that leaves no event, such as a partition, its index in the faults of the report. */
+  readonly faultIndex?: number;
   /** The number of the step that this one continues, from 1. Default: the previous step. */
   readonly after?: number;
   /** The label of the button that leads to this step, if the reader causes it: `Kill the leader`. */
@@ -125,7 +127,10 @@ export interface StoryMessage {
   readonly from: string;
   readonly to: string;
   readonly label: string;
-  readonly is?: 'ok' | 'refused' | 'lost' | 'wrong';
+  /** `pending` means that the message is still in flight when the run ends. */
+  readonly is?: 'ok' | 'refused' | 'lost' | 'wrong' | 'pending';
+  /** Its number in the trace, if it was sent over a network. */
+  readonly number?: number;
 }
 
 type States = ReadonlyMap<string, ActorState>;

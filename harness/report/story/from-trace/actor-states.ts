@@ -35,6 +35,8 @@ export class ActorStates {
   private readonly subject: Subject;
   /** The only region to follow, on a store that has several. */
   private readonly region: number | undefined;
+  /** The labels of the rows of fields that an earlier step has shown. */
+  private readonly shown = new Set<string>();
   private next = 0;
 
   constructor(
@@ -100,11 +102,11 @@ export class ActorStates {
     const standing =
       isOff || role === undefined ? this.condition : `${role}${term === undefined ? '' : `, term ${term}`}`;
     const records = this.records?.rows(this.telling.showsSync === true) ?? {};
-    return {
-      standing,
-      isOff,
-      rows: { ...records, ...Object.fromEntries(this.rows().slice(0, ROWS_MAX - Object.keys(records).length)) },
-    };
+    const room = ROWS_MAX - Object.keys(records).length;
+    // A row stays in the picture once it is there, so it must be kept up to date even if there is no room for it.
+    const rows = this.rows().filter(([label], i) => i < room || this.shown.has(label));
+    for (const [label] of rows) this.shown.add(label);
+    return { standing, isOff, rows: { ...records, ...Object.fromEntries(rows) } };
   }
 
   /** The fields that the steps change, at this node or else at another one. */

@@ -1,6 +1,6 @@
 /** Makes a step of each reaction that the evidence has, and a last one of the violation. */
 import { isClientActor, isSimulation } from '#harness/report/model/event-data';
-import { shortLabel } from '#harness/report/model/messages';
+import { shortLabel, transmissionsOf } from '#harness/report/model/messages';
 import {
   ACTORS_MAX,
   type ActorState,
@@ -59,7 +59,7 @@ export function tellStory(run: FailedRun, about: Subject, evidence: Evidence, al
   const telling = { ...evidence, told, subject, all, showsSync, thrower, omitsEvents };
   const wrong = wrongAnswerIn(telling);
   const steps: Step[] = [
-    ...told.map((each) => ({ ...stepFor(each, telling), ...(minor?.has(each) && { isMinor: true }) })),
+    ...told.map((each) => ({ ...stepFor(each, telling, run), ...(minor?.has(each) && { isMinor: true }) })),
     {
       say: wrong?.say ?? withoutDetails(run.message, subject.comparison),
       isBroken: true,
@@ -76,6 +76,7 @@ export function tellStory(run: FailedRun, about: Subject, evidence: Evidence, al
       after.push({ ...after.pop(), [callerOf(request)]: { rows: { '': [{ text, is: 'bad' }] } } });
   }
   const isCast = ({ from, to }: StoryMessage): boolean => from !== to && names.includes(from) && names.includes(to);
+  const fates = fatesIn(run, subject);
   const blamed = blamedIn(telling).filter((name) => names.includes(name));
   const story = {
     ...(wrong?.summary !== undefined && { summary: wrong.summary }),
@@ -87,11 +88,32 @@ export function tellStory(run: FailedRun, about: Subject, evidence: Evidence, al
     steps: steps.map(({ messages = [], ...step }, i) => ({
       ...step,
       state: changesBetween(i === 0 ? before! : after[i - 1]!, after[i]!),
-      messages: messages.filter(isCast),
+      messages: messages.filter(isCast).map((message) => withFate(message, fates)),
     })),
     ...(blamed.length > 0 && { blamed }),
   };
   return { story, reactions: [...told, request] };
+}
+
+type Fates = ReadonlyMap<number | undefined, 'lost' | 'pending'>;
+
+/** The messages of which no copy has arrived, by number. */
+function fatesIn({ events }: FailedRun, { isScripted }: Subject): Fates {
+  const { transmissions } = transmissionsOf(events);
+  const fates = new Map<number, 'lost' | 'pending'>();
+  for (const { message, end } of transmissions) {
+    if (end === 'dropped') fates.set(message.number, 'lost');
+    // A scripted test takes a message itself, which leaves no event.
+    if (end === 'in flight' && !isScripted) fates.set(message.number, 'pending');
+  }
+  for (const { message, end } of transmissions) if (end === 'received') fates.delete(message.number);
+  return fates;
+}
+
+/** A check can reject an answer before it arrives. It is then still drawn as wrong. */
+function withFate(message: StoryMessage, fates: Fates): StoryMessage {
+  const fate = fates.get(message.number);
+  return fate === undefined || (fate === 'pending' && message.is === 'wrong') ? message : { ...message, is: fate };
 }
 
 function isClient(name: string): boolean {
@@ -105,7 +127,7 @@ function blamedIn({ focus, subject }: Telling): readonly string[] {
   return machines.find(({ length }) => length > 0) ?? [];
 }
 
-function stepFor(reaction: Reaction, telling: Telling): Step {
+function stepFor(reaction: Reaction, telling: Telling, { faults }: FailedRun): Step {
   const { cause, planned, events, index } = reaction;
   const fault = cause === 'fault' && planned !== undefined ? planned.kind : FAULT_LABELS[cause];
   return {
@@ -113,6 +135,7 @@ function stepFor(reaction: Reaction, telling: Telling): Step {
     messages: arrowsOf(reaction, telling),
     ...(fault !== undefined && { fault }),
     event: events[0]?.index ?? index,
+    ...(planned !== undefined && { faultIndex: faults.indexOf(planned) }),
   };
 }
 
@@ -148,10 +171,11 @@ function arrowsOfRequest(request: Reaction, subject: Subject, is?: 'wrong'): Sto
 function arrowFor(send: IndexedEvent<'send' | 'attempt'>, subject: Subject): StoryMessage {
   const { to, is, value, request, type } = send.data;
   const own = isClientActor(to) ? answerText(send.data) : contentOf(send);
-  if (subject.level.quotesData) return { from: send.actor, to, label: clipped(own || type, LABEL_MAX) };
+  const arrow = { from: send.actor, to, ...(send.kind === 'send' && { number: send.data.message }) };
+  if (subject.level.quotesData) return { ...arrow, label: clipped(own || type, LABEL_MAX) };
   const label = plainRequest(request, subject) ?? value ?? shortLabel(send.data);
   const outcome = is === undefined ? {} : ({ is: is === 'ok' ? 'ok' : 'refused' } as const);
-  return { from: send.actor, to, label: clipped(label || type, LABEL_MAX), ...outcome };
+  return { ...arrow, label: clipped(label || type, LABEL_MAX), ...outcome };
 }
 
 /** The actors that the violation and the steps are about. Those that only get a message join if there is room. */

@@ -26,7 +26,7 @@ function renderRoute({ from, to, label, is, wires, x }: Route): string {
   const [senders, receivers] = [from.join(' and '), to.join(' and ')];
   const route =
     wires.length === 0 ? inline(`${senders} → ${receivers}: `) : spoken(`Message from ${senders} to ${receivers}: `);
-  const fate = is !== undefined && is !== 'ok' ? spoken(` (${is})`) : '';
+  const fate = is !== undefined && is !== 'ok' ? spoken(` (${is === 'pending' ? 'in flight' : is})`) : '';
   const drawn = (draw: (wire: Wire) => string): string =>
     wires.length === 0 ? '' : `<svg class="story-wire" aria-hidden="true">${wires.map(draw).join('')}</svg>`;
   return `<div ${classes('message', is)}>${drawn((wire) => renderTips(wire, is === 'lost'))}\

@@ -16,6 +16,7 @@ const PIXELS = {
  * All steps of a story side by side, followed by `cards`, the markup of its clues. The page needs `STORY_STYLE`.
  *
  * If a step tells of an event, its number is a button with the event's index in `data-event`. The page handles it.
+ * For a fault without an event, the button also has the fault's index in `data-fault`.
  */
 export function renderStory(story: Story | undefined, cards: readonly string[] = []): string {
   const clues = cards.length === 0 ? '' : `<div ${classes('clues')}>${cards.join('')}</div>`;
@@ -35,12 +36,13 @@ function renderSteps(story: Story): string {
  * @param index from 0
  */
 export function renderStep(story: Story, index: number): string {
-  const { say, isBroken, event } = story.steps[index]!;
+  const { say, isBroken, event, faultIndex } = story.steps[index]!;
   const name = `Show step ${index + 1} in the trace`;
+  const fault = faultIndex === undefined ? '' : ` data-fault="${faultIndex}"`;
   const number =
     event === undefined
       ? `<span class="story-number">${spoken('Step ')}${index + 1}</span>`
-      : `<button type="button" ${classes('number', 'event')} data-event="${event}" title="${name}" \
+      : `<button type="button" ${classes('number', 'event')} data-event="${event}"${fault} title="${name}" \
 aria-label="${name}">${index + 1}</button>`;
   return `<li ${classes('step', isBroken && 'broken')}><div class="story-caption">${number}\
 <p>${sentence(say)}${isBroken ? spoken(' This step violates the property.') : ''}</p></div>\

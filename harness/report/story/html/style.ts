@@ -120,6 +120,7 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-wire svg { overflow: visible; }
 .story-wire circle { fill: var(--wire); }
 .story-lost .story-lane .story-wire { stroke-dasharray: 2 5; }
+.story-message.story-pending .story-lane .story-wire { stroke-dasharray: 7 6; }
 /* The spaces beside a label shrink by the same length, so it stays centred on its arrow until it meets an edge. */
 .story-lane { position: relative; display: flex; }
 .story-lane::before { content: ''; --share: var(--at); }
