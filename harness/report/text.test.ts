@@ -86,7 +86,8 @@ Hints:  npx typekv next lab1 --test put-is-found --more
 test('a shrunk run of another seed is announced above its replay command; the heading has the failing seed', () => {
   const text = printReport(tinyReport(EVENTS, { seed: 18, shownSeed: 19 }));
   expect(text).toContain('lab1/put-is-found, seed 18\n');
-  expect(text).toContain('This is a smaller run with the same failure (seed 19). To repeat it:\nRepeat: ');
+  expect(text).toContain('This is a smaller run with the same failure. To repeat it:\nRepeat: ');
+  expect(text).not.toContain('seed 19');
   expect(printReport(tinyReport(EVENTS))).not.toContain('smaller');
 });
 

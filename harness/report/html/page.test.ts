@@ -29,7 +29,8 @@ test('the data of the page is the report', () => {
 test('a shrunk run of another seed is announced; the heading has the failing seed', () => {
   const page = renderReport({ ...sampleReport(), seed: 18, shownSeed: 19 }, '');
   expect(page).toContain(', seed 18,');
-  expect(page).toContain('This is a smaller run with the same failure (seed 19).');
+  expect(page).toContain('This is a smaller run with the same failure.');
+  expect(page).not.toContain('seed 19');
   expect(renderReport(sampleReport(), '')).not.toContain('smaller run');
 });
 

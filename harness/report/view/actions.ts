@@ -63,7 +63,7 @@ function debugActions({ repeat, debug }: FailureFacts): Action[] {
 export function reportActions(report: FailureReport): Action[] {
   const { earlier, debug, seed, shownSeed } = report;
   const repeat = readReplay(report.replay);
-  const purpose = `This is a smaller run with the same failure (seed ${shownSeed}). To repeat it:`;
+  const purpose = 'This is a smaller run with the same failure. To repeat it:';
   return [
     ...command('First', earlier?.command),
     ...testAction(report),

@@ -24,7 +24,7 @@ import { handledBy, isRelayed, questionOf } from './relays';
 import { type Subject, isField } from './subject';
 import { nameRecords, tellLog } from './summaries';
 import type { Deed, Telling } from './telling';
-import { quoted } from './wording';
+import { nodeWord, quoted } from './wording';
 
 /** The number of characters up to which a batch is quoted. */
 const BATCH_MAX = 56;
@@ -85,7 +85,7 @@ function tellChange(reaction: Reaction, telling: Telling): Deed | undefined {
   const isCounted = telling.told.some((each) => isElection(each) && each.input?.by === reaction);
   const isNeeded = Number(changes.get('vote')) > 0 && (isCounted || subject.fields[0] === 'vote');
   if (isNeeded && role !== 'candidate')
-    return { text: `votes for node ${changes.get('vote')}${inTerm}`, index, isNeeded, impliesCause: isCounted };
+    return { text: `votes for ${candidateIn(reaction)}${inTerm}`, index, isNeeded, impliesCause: isCounted };
   // The new role causes the messages, although the trace may have them first.
   if (isRoleFirst) return { text: `becomes ${role}${inTerm}`, index: index - 1, isNeeded };
   const isProgress = subject.progressFields.has(field ?? '');
@@ -102,6 +102,13 @@ function tellChange(reaction: Reaction, telling: Telling): Deed | undefined {
     index,
     impliesCause: Boolean(text),
   };
+}
+
+/** A store's vote is the id of a peer, which a story does not show. So we name the store that has asked for it. */
+function candidateIn({ node, input, changes }: Reaction): string {
+  const word = nodeWord(node);
+  if (word === 'store' && input?.send.data.type === 'vote') return input.send.actor;
+  return `${word === 'store' ? 'peer' : word} ${changes.get('vote')}`;
 }
 
 /** The message of a reaction that the story follows, or else one to an actor that the violation is about. */
@@ -134,7 +141,7 @@ function tellMessage(reaction: Reaction, telling: Telling): Deed | undefined {
   }
   const copies = eventsOfKind(reaction, 'send').filter((each) => contentOf(each) === contentOf(send));
   const receivers = new Set(copies.map(({ data }) => data.to));
-  const whom = receivers.size > 1 ? quantity(receivers.size, 'node') : to;
+  const whom = receivers.size > 1 ? quantity(receivers.size, nodeWord(to)) : to;
   const asked = callIn(reaction)?.fake ?? { from: input?.send.actor, type: input?.send.data.type ?? '' };
   const isReply = isAnswer(type) && to === asked.from && messageFamily(type) === messageFamily(asked.type);
   const isForwarded = input !== undefined && input.send.actor !== node && contentOf(send) === contentOf(input.send);

@@ -23,7 +23,7 @@ import { isRelayed } from './relays';
 import type { Subject } from './subject';
 import { tellTimes } from './summaries';
 import type { Deed, Telling } from './telling';
-import { capitalized, listed, quoted } from './wording';
+import { capitalized, listed, nodeWord, quoted } from './wording';
 
 /** The number of characters in a line of a step in the terminal. */
 const LINE_MAX = 75;
@@ -33,11 +33,6 @@ const LONG_GAP_MICROS = 25_000;
 
 /** The number of keys that the step of a start names. */
 const KEYS_MAX = 3;
-
-const LOSSES: Readonly<Record<string, string>> = {
-  cut: ' in a partition',
-  'receiver down': ', because that node is down',
-};
 
 /**
  * A sentence leaves out minor effects until it fits a line. If it is still too long, it calls messages and batches by
@@ -81,7 +76,7 @@ function tellReaction(reaction: Reaction, deeds: readonly Deed[], telling: Telli
     : input
       ? quotedMessage(input.send.data, telling)
       : 'a message';
-  const sender = input?.send.actor ?? 'another node';
+  const sender = input?.send.actor ?? `another ${nodeWord(node)}`;
   switch (cause) {
     case 'request':
       return tellRequest(reaction, effects, telling);
@@ -130,7 +125,9 @@ function tellReaction(reaction: Reaction, deeds: readonly Deed[], telling: Telli
 
 function tellLoss(loss: Reaction, what: string): string {
   const { byTest, why } = eventsOfKind(loss, 'drop')[0]!.data;
-  return byTest === true ? `the test drops ${what}` : `${what} is lost${LOSSES[why] ?? ''}`;
+  if (byTest === true) return `the test drops ${what}`;
+  if (why === 'receiver down') return `${what} is lost, because that ${nodeWord(loss.node)} is down`;
+  return `${what} is lost${why === 'cut' ? ' in a partition' : ''}`;
 }
 
 function joined(cause: string, effects: readonly string[]): string {

@@ -1,3 +1,4 @@
+import { laneKind } from '#harness/report/report-events';
 import { shorten } from '#harness/verdict/verdict';
 
 /** A solution can return a value of any size. A quotation has at most this many of its characters. */
@@ -21,6 +22,11 @@ export function clipped(text: string, length: number): string {
 
 export function listed(items: readonly string[]): string {
   return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
+}
+
+/** The word for an actor whose name is not repeated. A story about stores does not call them nodes. */
+export function nodeWord(actor: string): 'store' | 'node' {
+  return laneKind(actor) === 'store' ? 'store' : 'node';
 }
 
 export function ordinal(number: number): string {
