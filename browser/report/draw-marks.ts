@@ -5,7 +5,7 @@ import type { ReportEvent } from '#harness/report/report-data';
 import { DISK_KINDS } from '#harness/trace/vocabulary';
 import { syncsFiles } from '#harness/report/model/files';
 
-import { fit, font, type Frame, GUTTER, inSight } from './frame';
+import { fit, font, type Frame, GUTTER, inSight, opacityOf } from './frame';
 
 /**
  * Draws tick marks above a lane's band: for the solution's log lines and, if they are shown, for disk and timer events.
@@ -19,9 +19,11 @@ export function drawTicks(frame: Frame, times: readonly number[]): void {
     const mark = lane && markOf(event, view.showsDiskAt(i));
     const at = x(event.at);
     if (lane === undefined || mark === undefined || at < GUTTER) continue;
+    context.globalAlpha = opacityOf(frame, i);
     context.fillStyle = palette.color(mark.color);
     context.fillRect(at - mark.width / 2, lane.bandTop - 3 - mark.height, mark.width, mark.height);
   }
+  context.globalAlpha = 1;
 }
 
 /** A call of the test, or one between Raft and the code above it. */
@@ -59,6 +61,7 @@ export function drawLabels(frame: Frame, times: readonly number[]): void {
     const next = indexes.slice(i + 1).find((other) => view.events[other]!.actor === event.actor);
     const room = Math.min(width, next === undefined ? width : x(view.events[next]!.at)) - left - 10;
     const text = fit(context, event.kind === 'call' ? event.data.what : describeEvent(view.run, index), room);
+    context.globalAlpha = opacityOf(frame, index);
     if (isFault(event)) {
       // Cover the messages behind the text.
       context.fillStyle = palette.color('card');
@@ -67,6 +70,7 @@ export function drawLabels(frame: Frame, times: readonly number[]): void {
     context.fillStyle = palette.color(isFault(event) ? 'red' : 'soft');
     context.fillText(text, left + 4, lane.bandTop - 5);
   });
+  context.globalAlpha = 1;
 }
 
 function labelledInView({ view }: Frame, times: readonly number[]): number[] {

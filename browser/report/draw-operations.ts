@@ -1,6 +1,6 @@
 import { type ObservedOperation, describeOperation } from '#harness/report/model/operations';
 
-import { fit, font, type Frame, GUTTER, inSight } from './frame';
+import { fit, font, type Frame, GUTTER, inSight, opacityOf } from './frame';
 
 const ROUND = 4;
 
@@ -40,12 +40,11 @@ export function drawOperations(frame: Frame, bars: readonly Bar[]): void {
 }
 
 function drawBar(frame: Frame, { operation, left, right, top, height }: Bar, nextLeft: number): void {
-  const { context, palette, view } = frame;
+  const { context, palette } = frame;
   const start = Math.max(GUTTER, left);
   if (right <= start) return;
   const known = operation.outcome === 'answered';
-  const { past } = view;
-  context.globalAlpha = past === undefined || past[operation.invokedIndex] === 1 ? 1 : 0.25;
+  context.globalAlpha = opacityOf(frame, operation.invokedIndex);
   context.beginPath();
   context.roundRect(start, top, right - start, height, ROUND);
   context.fillStyle = palette.color(operation.outcome === 'refused' ? 'stage' : 'blue-soft');

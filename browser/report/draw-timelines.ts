@@ -2,7 +2,7 @@ import type { Lane } from '#harness/report/html/layout';
 import { peerExists, type ActorTimeline, type TimelineSpan } from '#harness/report/model/actor-timelines';
 import { IntervalIndex } from '#harness/report/model/interval-index';
 
-import { font, type Frame, GUTTER, hatch } from './frame';
+import { font, type Frame, GUTTER, hatch, opacityOf } from './frame';
 import { colorOfRole } from './palette';
 
 /** A part of a band with one colour and one label. */
@@ -80,6 +80,7 @@ function drawStretch(frame: Frame, { span, from, to }: Stretch, { region, top, h
   const up = span.condition === 'up';
   const color = up ? colorOfRole(span.status.role) : 'down';
   const inner = height - (region === undefined ? 0 : 1);
+  context.globalAlpha = opacityOf(frame, span.fromIndex);
   context.fillStyle = palette.color(color);
   context.fillRect(left, top, Math.max(1, right - left - 1), inner);
   if (!up && span.condition !== 'not started') {
@@ -92,6 +93,7 @@ function drawStretch(frame: Frame, { span, from, to }: Stretch, { region, top, h
     labelsOf(span).map((label) => (region === undefined ? label : `r${region} · ${label}`)),
     place,
   );
+  context.globalAlpha = 1;
 }
 
 interface Label {
@@ -133,12 +135,13 @@ function drawCommits(frame: Frame, { bandBottom }: Lane, spans: readonly Timelin
   context.fillStyle = palette.color('soft');
   let free = GUTTER + 4;
   let shown: number | undefined;
-  for (const { condition, status, from, to } of spans) {
+  for (const { condition, status, from, fromIndex, to } of spans) {
     if (condition !== 'up' || status.commit === undefined || status.commit === shown) continue;
     const left = Math.max(GUTTER + 4, x(from) + 1);
     if (left < free || x(to) < GUTTER) continue;
     const text = `commit ${status.commit}`;
     const { width } = context.measureText(text);
+    context.globalAlpha = opacityOf(frame, fromIndex);
     context.lineWidth = 3;
     context.strokeStyle = palette.color('card');
     context.strokeText(text, left + 3, bandBottom + 12);
@@ -147,4 +150,5 @@ function drawCommits(frame: Frame, { bandBottom }: Lane, spans: readonly Timelin
     free = left + width + 10;
     shown = status.commit;
   }
+  context.globalAlpha = 1;
 }

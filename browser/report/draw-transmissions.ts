@@ -1,6 +1,6 @@
 import { type Transmission, shortLabel } from '#harness/report/model/messages';
 
-import { font, type Frame, GUTTER } from './frame';
+import { font, type Frame, GUTTER, opacityOf } from './frame';
 import { colorOfGroup } from './palette';
 import { lineOf, type TransmissionLine } from './transmission-line';
 
@@ -160,8 +160,10 @@ function drawLabels(frame: Frame, lines: readonly TransmissionLine[]): void {
     const box = LABEL_PLACES.map((place) => labelBox(frame, line, place)).find(isFree);
     if (box === undefined) continue;
     taken.push(box);
+    frame.context.globalAlpha = opacityOf(frame, decisiveEvent(line.transmission));
     drawLineLabel(frame, line, box);
   }
+  frame.context.globalAlpha = 1;
 }
 
 function labelOf({ run }: Frame['view'], { message }: Transmission): string {

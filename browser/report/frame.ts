@@ -23,6 +23,11 @@ export interface Frame {
   x(at: number): number;
 }
 
+/** The opacity of the text and the marks of an event. “Possible causes” dims those that cannot be a cause. */
+export function opacityOf({ view: { past } }: Frame, index: number): number {
+  return past?.[index] === 0 ? 0.25 : 1;
+}
+
 /** A font of the canvas. */
 export function font(size: number, weight = 400): string {
   return `${weight} ${size}px ${FONTS.sans}`;

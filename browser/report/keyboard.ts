@@ -2,6 +2,9 @@ import { byId } from './element';
 import type { TimeZoom } from './time-zoom';
 import type { View } from './view';
 
+/** These keys scroll the page, unless the focus is in the diagram or its toolbar. */
+const SCROLLING_KEYS: ReadonlySet<string> = new Set(['ArrowRight', 'ArrowLeft', 'ArrowDown', 'ArrowUp', 'Home', 'End']);
+
 /** The keyboard shortcuts of the page, as listed in its “Keys” panel. */
 export class ReportKeyboard {
   private readonly actions: Readonly<Record<string, () => void>> = {
@@ -34,8 +37,9 @@ export class ReportKeyboard {
     // While the trace is closed, the keys scroll the page.
     if (!byId<HTMLDetailsElement>('trace').open) return;
     // In these elements the arrow keys have another meaning.
-    if (event.target instanceof Element && event.target.closest('[role="tab"], [role="tabpanel"][tabindex]') !== null)
-      return;
+    const isIn = (selector: string): boolean => event.target instanceof Element && !!event.target.closest(selector);
+    if (isIn('[role="tab"], [role="tabpanel"][tabindex]')) return;
+    if (SCROLLING_KEYS.has(event.key) && !isIn('#toolbar, #diagram')) return;
     const action = this.actions[event.key];
     if (action === undefined) return;
     event.preventDefault();

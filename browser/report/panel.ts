@@ -41,7 +41,10 @@ export class Panel {
   private fill(): void {
     const index = this.view.selected ?? this.view.events.length - 1;
     if (index < 0) return this.panel.replaceChildren(element('p', {}, 'This run has no events.'));
+    const hadFocus = this.panel.contains(document.activeElement);
     this.panel.replaceChildren(this.stepper(index), this.now(index), ...this.states(index), ...this.around(index));
+    // The button that had the focus is gone.
+    if (hadFocus) byId('lanes').focus({ preventScroll: true });
     if (this.view.selected === undefined) return;
     const { actor } = this.view.events[index]!;
     const description = describeEvent(this.view.run, index);

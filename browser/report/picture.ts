@@ -47,6 +47,7 @@ export class ReportPicture {
     this.canvas.addEventListener('click', (event) => {
       const hit = this.hit(event);
       if (hit?.index !== undefined) this.view.select(hit.index);
+      byId('lanes').focus({ preventScroll: true });
       // A touch screen has no hover, so a tap shows the tooltip.
       if (hit !== undefined && event instanceof PointerEvent && event.pointerType !== 'mouse')
         this.hover(hit, pointOf(event));

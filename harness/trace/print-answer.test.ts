@@ -11,6 +11,7 @@ test.each<[string, unknown, string]>([
   ['the fields that say something', { error: '', value: bytesOf('1'), notFound: true }, 'value "1", notFound'],
   ['a list', [{ key: bytesOf('a') }, { key: bytesOf('b') }], '[key "a", key "b"]'],
   ['a timestamp', { commitVersion: (1449n << 18n) + 2n, id: 1n << 18n }, 'commitVersion 1449.2, id 262144'],
+  ['no empty errors, and no timestamp 0', { done: true, errors: [], minCommitTs: 0n }, 'done'],
   ['a long answer', 'x'.repeat(100), `${'x'.repeat(79)}…`],
 ])('an answer is printed briefly: %s', (_, answer, line) => {
   expect(printAnswer(answer)).toBe(line);

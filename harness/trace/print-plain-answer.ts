@@ -54,8 +54,11 @@ function print(value: unknown, printKnown?: PrintKnown): string {
 function printFields(message: object, printKnown?: PrintKnown): string {
   const isSet = (value: unknown): boolean =>
     value !== undefined && value !== '' && value !== false && !(value instanceof Uint8Array && value.length === 0);
+  // A response of a transaction has these fields even if it says nothing with them.
+  const isDefault = (name: string, value: unknown): boolean =>
+    (value === 0n && TIMESTAMP_FIELD.test(name)) || (name === 'errors' && Array.isArray(value) && value.length === 0);
   return Object.entries(message)
-    .filter(([, value]) => isSet(value))
+    .filter(([name, value]) => isSet(value) && !isDefault(name, value))
     .map(([name, value]) => (value === true ? name : `${name} ${printField(name, value, printKnown)}`))
     .join(', ');
 }

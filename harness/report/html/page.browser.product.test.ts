@@ -3,7 +3,7 @@
  * check what the canvas shows, the tests read the tooltip, which describes the object under the pointer, and the panel,
  * which describes the selected event.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -19,6 +19,23 @@ import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
 import { tinyReport } from '#harness/report/testing/tiny-report';
 
 import { BUNDLE_OPTIONS, renderReport } from './page';
+
+/** A script that finds the visible words of up to twelve characters that lie on two lines. */
+const BROKEN_WORDS = `{
+  const broken = new Set();
+  const texts = document.createTreeWalker(document.querySelector('main'), NodeFilter.SHOW_TEXT);
+  for (let text; (text = texts.nextNode()); ) {
+    if (text.parentElement.closest('.story-spoken, .story-space, .hidden, pre')) continue;
+    for (const { 0: word, index } of text.data.matchAll(/(?<!\\S)\\S{2,12}(?!\\S)/g)) {
+      if (/[-–/?…]/.test(word)) continue;
+      const range = new Range();
+      range.setStart(text, index);
+      range.setEnd(text, index + word.length);
+      if (new Set([...range.getClientRects()].map(({ top }) => top)).size > 1) broken.add(word);
+    }
+  }
+  [...broken];
+}`;
 
 describeInBrowser('the report page', () => {
   let folder: string;
@@ -58,6 +75,7 @@ describeInBrowser('the report page', () => {
     const page = await openStory(report);
     await page.getByText('Raw trace', { exact: true }).click();
     await page.locator('#moment-panel > *').first().waitFor();
+    await page.locator('#lanes').focus();
     return page;
   }
 
@@ -110,6 +128,81 @@ describeInBrowser('the report page', () => {
     await page.getByRole('button', { name: 'Show step 1 in the trace' }).click();
     await settle(page);
     expect(await counter(page).textContent()).toBe('event 3 of 783');
+    await close(page);
+  });
+
+  it('opens a fault that has no event in the list of faults, and the next step at its event', async () => {
+    const report = sampleReport();
+    const steps = [
+      { say: 'A partition.', event: 2, faultIndex: 0 },
+      { say: 'A message.', event: 2, messages: [{ from: 'a', to: 'b', label: 'append', is: 'lost' as const }] },
+    ];
+    const page = await openStory({ ...report, story: { ...report.story, steps } });
+    expect(await page.locator('.story-message').first().textContent()).toContain('append (lost)');
+    await page.getByRole('button', { name: 'Show step 1 in the trace' }).click();
+    expect(await page.locator('#faults-panel [aria-current="true"]').innerText()).toContain(report.faults[0]!.label);
+    expect(await page.locator('#moment-panel').isVisible()).toBe(false);
+    await page.getByRole('button', { name: 'Show step 2 in the trace' }).click();
+    await settle(page);
+    expect([await counter(page).isVisible(), await counter(page).textContent()]).toEqual([true, 'event 3 of 783']);
+    await close(page);
+  });
+
+  it('leaves Home and the arrows to the page, until the reader clicks the picture', async () => {
+    const page = await openStory(sampleReport());
+    await page.getByText('Raw trace', { exact: true }).click();
+    await press(page, 'ArrowUp', 'ArrowLeft', 'Home');
+    expect(await counter(page).textContent()).toBe('event 783 of 783');
+    await page.waitForFunction('scrollY === 0');
+    await page.locator('#canvas').click({ position: { x: 200, y: 5 } });
+    await press(page, 'Home');
+    expect(await counter(page).textContent()).toBe('event 1 of 783');
+    await page.locator('.around button').last().click();
+    await settle(page);
+    await press(page, 'Home');
+    expect(await counter(page).textContent()).toBe('event 1 of 783');
+    await close(page);
+  });
+
+  it('follows the manual: a step, the raw trace, possible causes, and the switch for Raft', async () => {
+    const manual = readFileSync(join(__dirname, '../../../docs/debugging.md'), 'utf8');
+    const section = manual.split('\n## ').find((text) => text.startsWith('Read the page of a report'))!;
+    const [trace, causes, raft, ...others] = [...section.matchAll(/\*\*(.+?)\*\*/g)].map(([, words]) => words!);
+    expect(others).toEqual([]);
+    const report = sampleReport();
+    const write = { at: 0, actor: 'store 1', kind: 'write', data: { number: 1, sync: true, operations: '' } } as const;
+    const page = await openStory({ ...report, events: [{ ...write, isFolded: true }, ...report.events] });
+    await page.getByText(trace!, { exact: true }).click();
+    await page.getByRole('button', { name: 'Show step 1 in the trace' }).click();
+    await page.getByRole('button', { name: 'End of run' }).click();
+    await settle(page);
+
+    // An event at the start of the run has no cause at its end, so only the texts of the frame may stay bright.
+    await page.evaluate(`{
+      window.bright = new Set();
+      const pen = document.getElementById('canvas').getContext('2d');
+      const fillText = pen.fillText.bind(pen);
+      pen.fillText = (text, ...place) => (pen.globalAlpha === 1 && bright.add(text), fillText(text, ...place));
+    }`);
+    const brightLabelsAfter = async (name: string): Promise<string[]> => {
+      await page.evaluate('bright.clear()');
+      await page.getByRole('button', { name, exact: true }).click();
+      await settle(page);
+      const texts = await page.evaluate<string[]>('[...bright]');
+      return texts.filter((text) => /^(?:heartbeat|append|vote|commit|leader|follower)/.test(text));
+    };
+    expect(await brightLabelsAfter(raft!)).not.toEqual([]);
+    expect(await page.getByRole('button', { name: raft!, exact: true }).getAttribute('aria-pressed')).toBe('true');
+    expect(await brightLabelsAfter(causes!)).toEqual([]);
+    await close(page);
+  });
+
+  it('breaks no short word in two', async () => {
+    const comparison = [{ label: 'response', expected: 'a long answer, '.repeat(20), yours: 'another, '.repeat(30) }];
+    const page = await open({ ...sampleReport(), story: { ...sampleReport().story, comparison } });
+    await page.setViewportSize({ width: 1280, height: 800 });
+    await press(page, 'End', 'ArrowLeft', 'ArrowLeft');
+    expect(await page.evaluate(BROKEN_WORDS)).toEqual([]);
     await close(page);
   });
 

@@ -220,6 +220,7 @@ const KEYS = `<dl class="keys">
 <dt><kbd>e</kbd></dt><dd>the end of the run, where it failed</dd>
 <dt><kbd>Esc</kbd></dt><dd>clear the selection</dd>
 </dl>
+<p>The arrows, Home and End work after a click on the picture. Otherwise they scroll the page.</p>
 <p>Wheel: zoom. Drag, or wheel with Shift: move. \
 Time goes from left to right, in virtual milliseconds. If the events are evenly spaced,
 idle time takes no space, and an event shares its place with its direct consequences.</p>

@@ -140,7 +140,7 @@ td:first-child { white-space: nowrap; }
 tr.current td { background: var(--blue-soft); }
 .details { display: grid; grid-template-columns: auto 1fr; gap: 1px 10px; overflow-wrap: anywhere;
   font-variant-numeric: tabular-nums; }
-.details dt { color: var(--soft); }
+.details dt { max-width: 18ch; color: var(--soft); overflow-wrap: break-word; }
 .details dd { margin: 0; }
 .illegal { color: var(--red); font-weight: 600; }
 .around { list-style: none; margin: 0; padding: 0; }

@@ -158,7 +158,7 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
   font: 13px/20px var(--mono); }
 .story .story-comparison :is(th, td) { padding: 3px 10px; border: 0; border-bottom: 1px solid var(--line);
   font: inherit; text-align: left; vertical-align: top; }
-.story .story-comparison th { color: var(--soft); }
+.story .story-comparison th { max-width: 24ch; color: var(--soft); overflow-wrap: break-word; }
 .story .story-comparison thead th { white-space: nowrap; }
 .story .story-comparison td.story-differs { background: var(--red-soft); box-shadow: inset 3px 0 var(--red);
   font-weight: 700; }
