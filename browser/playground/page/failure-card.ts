@@ -20,7 +20,7 @@ export interface FailureActions {
    * Shows the trace of the failing run.
    * @param event the index of the event to select
    */
-  showTrace(report: FailureReport, event?: number): void;
+  showTrace(report: FailureReport, event?: number, fault?: number): void;
   /** Opens the failing run in the debugger. */
   debug(run: FailedRun): void;
   /**
@@ -145,7 +145,7 @@ function picture(view: FailureView, report: FailureReport | undefined, actions: 
   made.innerHTML = renderView(view);
   for (const place of made.querySelectorAll('.story-place'))
     place.replaceChildren(...linkedText(place.textContent ?? '', actions.show));
-  if (report !== undefined) onStoryEvent(made, (event) => actions.showTrace(report, event));
+  if (report !== undefined) onStoryEvent(made, (event, fault) => actions.showTrace(report, event, fault));
   return made;
 }
 

@@ -47,7 +47,7 @@ export class PlaygroundGrading {
   private readonly results = new ResultView(byId('outcome'), {
     show: (place) => this.options.show(place),
     run: (test) => this.start([test]),
-    showTrace: (report, event) => this.report.open(report, event),
+    showTrace: (report, event, fault) => this.report.open({ report, event, fault }),
     debug: (run) => this.debug(run),
     selected: () => this.markLine(),
   });

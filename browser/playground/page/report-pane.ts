@@ -1,5 +1,6 @@
 import { button, element } from '#browser/report/element';
-import type { FailureReport } from '#harness/report/report-data';
+
+import type { ShownReport } from '../report/main';
 
 /** Shows the report of a failure in the place of the results, with its trace open. */
 export class ReportPane {
@@ -8,10 +9,9 @@ export class ReportPane {
     private readonly results: HTMLElement,
   ) {}
 
-  /** @param event the index of the event to select */
-  open(report: FailureReport, event: number | undefined): void {
+  open(shown: ShownReport): void {
     const back = button('Back to the results', {}, () => this.close());
-    this.pane.replaceChildren(back, reportFrame(report, event));
+    this.pane.replaceChildren(back, reportFrame(shown));
     this.pane.hidden = false;
     this.results.hidden = true;
     this.pane.scrollIntoView({ block: 'nearest' });
@@ -28,12 +28,12 @@ export class ReportPane {
 }
 
 /** An iframe with the report of a failure. The report has its own style sheet and keyboard shortcuts. */
-function reportFrame(report: FailureReport, event: number | undefined): HTMLElement {
+function reportFrame(shown: ShownReport): HTMLElement {
   const frame = element('iframe', { src: 'assets/playground/report.html', title: 'The failing run' });
   const send = ({ source }: MessageEvent): void => {
     if (source !== frame.contentWindow) return;
     removeEventListener('message', send);
-    frame.contentWindow!.postMessage({ report, event }, '*');
+    frame.contentWindow!.postMessage(shown, '*');
   };
   addEventListener('message', send);
   return frame;
