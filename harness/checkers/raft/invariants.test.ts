@@ -449,3 +449,13 @@ test('messages unchanged: a message shares its entries with the log of the node'
   shared[0]!.term = 2;
   expect(() => handedOut.check(1)).toThrow(/Expected the same message/);
 });
+
+test('a violation names the stores of the peers, as the story of its run does', () => {
+  const invariant = new UpToDateCandidate((id) => `store ${id - 100}`);
+  const check = (before: NodeView, change: Partial<NodeView>): void =>
+    invariant.check({ before, after: { ...before, ...change }, firstChanged: Infinity, isSameIncarnation: true });
+  check({ ...NEW, node: 101 }, { role: 'candidate', term: 2, vote: 101 });
+  expect(() => check({ ...NEW, node: 102, log: log([1]) }, { term: 2, vote: 101 })).toThrow(
+    'Store 2 voted for store 1 in term 2. Expected the log of store 1 to be',
+  );
+});

@@ -20,16 +20,16 @@ import type { ActorOfNode, RaftInvariant } from '#harness/checkers/raft/raft-inv
  */
 export function raftInvariants(durable: DurableLogs, actorOf?: ActorOfNode): readonly RaftInvariant[] {
   return [
-    new Monotonic(durable),
-    new OneVote(),
-    new UpToDateCandidate(),
-    new ElectedByMajority(durable),
+    new Monotonic(durable, actorOf),
+    new OneVote(actorOf),
+    new UpToDateCandidate(actorOf),
+    new ElectedByMajority(durable, actorOf),
     new ElectionSafety(actorOf),
-    new LeaderAppendOnly(),
-    new EntryOrigin(durable),
-    new LogMatching(),
-    new CommittedByMajority(durable),
-    new LeaderCompleteness(durable),
-    new StateMachineSafety(durable),
+    new LeaderAppendOnly(actorOf),
+    new EntryOrigin(durable, actorOf),
+    new LogMatching(actorOf),
+    new CommittedByMajority(durable, actorOf),
+    new LeaderCompleteness(durable, actorOf),
+    new StateMachineSafety(durable, actorOf),
   ];
 }

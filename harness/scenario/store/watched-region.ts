@@ -42,7 +42,10 @@ export class WatchedRegion {
     private readonly isRemoved: (peerId: number) => boolean,
     private readonly profile: Profile,
   ) {
-    this.watcher = new GroupWatcher(durable, invariants, (id) => actorName(this.storesOfPeers.get(id)!));
+    this.watcher = new GroupWatcher(durable, invariants, (id) => {
+      const store = this.storesOfPeers.get(id);
+      return store === undefined ? `peer ${id}` : actorName(store);
+    });
   }
 
   /**

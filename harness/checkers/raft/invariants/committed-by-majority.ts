@@ -1,7 +1,7 @@
 import type { DurableLog } from '#harness/checkers/raft/durable-log';
-import { printNodes } from '#harness/checkers/raft/invariants/print-nodes';
+import { capitalized, printNodes } from '#harness/checkers/raft/invariants/print-nodes';
 import { type NodeChange, type NodeView, groupsOf, termOf } from '#harness/checkers/raft/node-view';
-import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
+import { type ActorOfNode, type RaftInvariant, nodeActor, violated } from '#harness/checkers/raft/raft-invariant';
 import { breaksCourseRule } from '#harness/verdict/course-rules';
 import { quantity } from '#kit/quantity';
 
@@ -14,7 +14,10 @@ const SECTION = 'figure 2, leaders; sections 5.3 and 5.4.2';
 export class CommittedByMajority implements RaftInvariant {
   private readonly views = new Map<number, NodeView>();
 
-  constructor(private readonly durable: (node: number) => Pick<DurableLog, 'has'>) {}
+  constructor(
+    private readonly durable: (node: number) => Pick<DurableLog, 'has'>,
+    private readonly actorOf: ActorOfNode = nodeActor,
+  ) {}
 
   check({ before, after, isSameIncarnation }: NodeChange): void {
     this.views.set(after.node, after);
@@ -40,7 +43,7 @@ export class CommittedByMajority implements RaftInvariant {
   private checkCommit(leader: NodeView, term: number): void {
     const { node, commit } = leader;
     const done =
-      `Node ${node}, the leader of term ${leader.term}, moved its commit index to entry ${commit} of ` +
+      `${capitalized(this.actorOf(node))}, the leader of term ${leader.term}, moved its commit index to entry ${commit} of ` +
       `term ${term}.`;
     if (term !== leader.term)
       throw violated('commit', SECTION, `${done} Expected an entry of its own term, ${leader.term}.`, () => ({
@@ -52,8 +55,8 @@ export class CommittedByMajority implements RaftInvariant {
       if (holders.length * 2 > members.length) continue;
       const message =
         `${done} Expected a majority of the ${leader.groups === undefined ? 'members' : 'voters'}, ` +
-        `${printNodes(members)}, to have this entry, ` +
-        `found it in ${holders.length} of ${quantity(members.length, 'log')}: ${printNodes(holders)}.`;
+        `${printNodes(members, this.actorOf)}, to have this entry, ` +
+        `found it in ${holders.length} of ${quantity(members.length, 'log')}: ${printNodes(holders, this.actorOf)}.`;
       throw violated('commit', SECTION, message, () => ({ index: commit }));
     }
   }

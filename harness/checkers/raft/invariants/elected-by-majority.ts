@@ -1,7 +1,7 @@
 import type { DurableLogs } from '#harness/checkers/raft/durable-log';
-import { printNodes } from '#harness/checkers/raft/invariants/print-nodes';
+import { capitalized, printNodes } from '#harness/checkers/raft/invariants/print-nodes';
 import { type NodeChange, type NodeView, groupsOf, isElected } from '#harness/checkers/raft/node-view';
-import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
+import { type ActorOfNode, type RaftInvariant, nodeActor, violated } from '#harness/checkers/raft/raft-invariant';
 import { quantity } from '#kit/quantity';
 
 /** A node becomes the leader of a term only when a majority of its members have voted for it in this term. */
@@ -12,7 +12,10 @@ export class ElectedByMajority implements RaftInvariant {
    */
   private readonly votes = new Map<number, Map<number, number>>();
 
-  constructor(private readonly durable: DurableLogs) {}
+  constructor(
+    private readonly durable: DurableLogs,
+    private readonly actorOf: ActorOfNode = nodeActor,
+  ) {}
 
   check(change: NodeChange): void {
     const { after, isSameIncarnation } = change;
@@ -46,8 +49,8 @@ export class ElectedByMajority implements RaftInvariant {
     const voters = members.filter((member) => this.voteOf(member, term) === node);
     if (voters.length * 2 > members.length) return;
     const message =
-      `Node ${node} became the leader of term ${term}. Expected that a majority of the ` +
-      `${groups === undefined ? 'members' : 'voters'}, ${printNodes(members)}, have voted for it in this term, ` +
+      `${capitalized(this.actorOf(node))} became the leader of term ${term}. Expected that a majority of the ` +
+      `${groups === undefined ? 'members' : 'voters'}, ${printNodes(members, this.actorOf)}, have voted for it in this term, ` +
       `found ${voters.length} of ${quantity(members.length, 'vote')}: ` +
       `${members.map((member) => this.printVote(member, term)).join(', ')}.`;
     throw violated('elected by a majority', 'figure 2, candidates; section 5.2', message);
@@ -64,6 +67,6 @@ export class ElectedByMajority implements RaftInvariant {
 
   private printVote(member: number, term: number): string {
     const vote = this.voteOf(member, term);
-    return `node ${member} ${vote === 0 ? 'has not voted' : `voted for node ${vote}`}`;
+    return `${this.actorOf(member)} ${vote === 0 ? 'has not voted' : `voted for ${this.actorOf(vote)}`}`;
   }
 }

@@ -15,8 +15,8 @@ export class ElectionSafety implements RaftInvariant {
       throw violated(
         'election safety',
         'figure 3; section 5.2',
-        `Expected at most one leader in term ${term}, found that node ${known} was its leader before, and that ` +
-          `node ${node} is now.`,
+        `Expected at most one leader in term ${term}, found that ${this.actorOf(known)} was its leader before, ` +
+          `and that ${this.actorOf(node)} is now.`,
         () => ({ actors: [this.actorOf(node), this.actorOf(known)] }),
       );
   }

@@ -1,6 +1,7 @@
 import type { DurableLogs } from '#harness/checkers/raft/durable-log';
 import { type NodeChange, type NodeView, entryAt, lastIndexOf } from '#harness/checkers/raft/node-view';
-import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
+import { capitalized, nodeWord } from '#harness/checkers/raft/invariants/print-nodes';
+import { type ActorOfNode, type RaftInvariant, nodeActor, violated } from '#harness/checkers/raft/raft-invariant';
 import type { RaftState } from '#kit/raft/state';
 import type { Entry } from '#kit/wire/raft';
 
@@ -9,7 +10,10 @@ export class EntryOrigin implements RaftInvariant {
   /** For each index, the terms of all entries that any log has had there. */
   private readonly known: Set<number>[] = [];
 
-  constructor(private readonly durable: DurableLogs) {}
+  constructor(
+    private readonly durable: DurableLogs,
+    private readonly actorOf: ActorOfNode = nodeActor,
+  ) {}
 
   check({ after, firstChanged, isSameIncarnation }: NodeChange): void {
     for (let index = firstChanged; index <= lastIndexOf(after); index++) {
@@ -33,8 +37,8 @@ export class EntryOrigin implements RaftInvariant {
   private checkReceived({ node, role, term: nodeTerm, members }: NodeView, index: number, term: number): void {
     if (members.some((member) => member !== node && this.durable(member).has(index, term))) return;
     const message =
-      `Node ${node}, a ${role} in term ${nodeTerm}, has a new entry ${index} of term ${term} in its log. Expected ` +
-      `that only the leader of term ${term} creates entries of this term, found that no other node has ` +
+      `${capitalized(this.actorOf(node))}, a ${role} in term ${nodeTerm}, has a new entry ${index} of term ${term} in its log. Expected ` +
+      `that only the leader of term ${term} creates entries of this term, found that no other ${nodeWord(this.actorOf(node))} has ` +
       'had this entry.';
     throw violated('entries from the leader', 'section 5.3', message, () => ({ index }));
   }

@@ -7,7 +7,7 @@ import {
   lastIndexOf,
   termOf,
 } from '#harness/checkers/raft/node-view';
-import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
+import { type ActorOfNode, type RaftInvariant, nodeActor, violated } from '#harness/checkers/raft/raft-invariant';
 
 interface Committed {
   readonly term: number;
@@ -22,7 +22,10 @@ export class LeaderCompleteness implements RaftInvariant {
   /** For each node, the highest index up to which its committed entries have been recorded in `committed`. */
   private readonly noted = new Map<number, number>();
 
-  constructor(private readonly durable: (node: number) => Pick<DurableLog, 'has'>) {}
+  constructor(
+    private readonly durable: (node: number) => Pick<DurableLog, 'has'>,
+    private readonly actorOf: ActorOfNode = nodeActor,
+  ) {}
 
   check(change: NodeChange): void {
     if (isElected(change)) this.checkLog(change.after);
@@ -34,8 +37,8 @@ export class LeaderCompleteness implements RaftInvariant {
       if (inTerm >= leader.term || index < leader.start || termOf(leader, index) === term) return;
       const found = termOf(leader, index);
       const message =
-        `Entry ${index} of term ${term} was committed in term ${inTerm}. Expected it in the log of node ` +
-        `${leader.node}, the leader of term ${leader.term}, found ` +
+        `Entry ${index} of term ${term} was committed in term ${inTerm}. Expected it in the log of ` +
+        `${this.actorOf(leader.node)}, the leader of term ${leader.term}, found ` +
         `${found === undefined ? 'no entry' : `an entry of term ${found}`}.`;
       throw violated('leader completeness', 'figure 3; section 5.4', message, () => ({ index }));
     });

@@ -8,7 +8,8 @@ import {
   printContents,
   termOf,
 } from '#harness/checkers/raft/node-view';
-import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
+import { capitalized } from '#harness/checkers/raft/invariants/print-nodes';
+import { type ActorOfNode, type RaftInvariant, nodeActor, violated } from '#harness/checkers/raft/raft-invariant';
 
 interface Known {
   readonly node: number;
@@ -28,6 +29,8 @@ export class LogMatching implements RaftInvariant {
   /** The known entries. The position in the array is the index, and the key of the map is the term. */
   private readonly known: Map<number, Known>[] = [];
 
+  constructor(private readonly actorOf: ActorOfNode = nodeActor) {}
+
   check({ before, after, firstChanged, isSameIncarnation }: NodeChange): void {
     if (!isSameIncarnation && before !== undefined && after.term < before.term) this.forgetLostTerms(after);
     for (let index = firstChanged; index <= lastIndexOf(after); index++) {
@@ -39,7 +42,7 @@ export class LogMatching implements RaftInvariant {
       const other = terms.get(term);
       if (other === undefined) terms.set(term, found);
       else {
-        compare(other, found, index);
+        compare(other, found, index, this.actorOf);
         other.isOnlyOnCreator &&= other.node === after.node;
       }
     }
@@ -57,18 +60,19 @@ export class LogMatching implements RaftInvariant {
   }
 }
 
-function compare(first: Known, second: Known, index: number): void {
+function compare(first: Known, second: Known, index: number, actorOf: ActorOfNode): void {
   const isSamePrevious = first.previousTerm === second.previousTerm;
   if (isSamePrevious && isSameEntry(first.entry, second.entry)) return;
+  const [firstNode, secondNode] = [actorOf(first.node), actorOf(second.node)];
   const [one, other] = printContents(first.entry, second.entry);
   const found = isSamePrevious
-    ? `that it has ${one} on node ${first.node} and ${other} on node ${second.node}`
-    : `that the entry before it has term ${first.previousTerm} on node ${first.node} and term ` +
-      `${second.previousTerm} on node ${second.node}`;
+    ? `that it has ${one} on ${firstNode} and ${other} on ${secondNode}`
+    : `that the entry before it has term ${first.previousTerm} on ${firstNode} and term ` +
+      `${second.previousTerm} on ${secondNode}`;
   const subject =
     first.node === second.node
-      ? `Node ${first.node} now has another`
-      : `Node ${first.node} had, and node ${second.node} now has,`;
+      ? `${capitalized(firstNode)} now has another`
+      : `${capitalized(firstNode)} had, and ${secondNode} now has,`;
   throw violated(
     'log matching',
     'figure 3; section 5.3',

@@ -35,5 +35,5 @@ function voters(view: NodeView): number[][] {
 }
 
 function printGroups({ groups = [] }: NodeView): string {
-  return groups.map(printNodes).join(' and ');
+  return groups.map((group) => printNodes(group)).join(' and ');
 }

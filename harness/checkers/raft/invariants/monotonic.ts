@@ -1,13 +1,16 @@
 import type { DurableLog } from '#harness/checkers/raft/durable-log';
 import type { NodeChange } from '#harness/checkers/raft/node-view';
-import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
+import { type ActorOfNode, type RaftInvariant, nodeActor, violated } from '#harness/checkers/raft/raft-invariant';
 
 /**
  * The term and the commit index never decrease while a node runs. After a restart, they are at least the persisted
  * values.
  */
 export class Monotonic implements RaftInvariant {
-  constructor(private readonly durable: (node: number) => Pick<DurableLog, 'hardState' | 'split'>) {}
+  constructor(
+    private readonly durable: (node: number) => Pick<DurableLog, 'hardState' | 'split'>,
+    private readonly actorOf: ActorOfNode = nodeActor,
+  ) {}
 
   check({ before, after, isSameIncarnation }: NodeChange): void {
     const min = isSameIncarnation ? before! : this.durable(after.node).hardState();
@@ -18,7 +21,7 @@ export class Monotonic implements RaftInvariant {
       throw violated(
         `monotonic ${what}`,
         section,
-        `The ${what} of node ${after.node} went back from ${from} to ${to}.${since}`,
+        `The ${what} of ${this.actorOf(after.node)} went back from ${from} to ${to}.${since}`,
         // A commit index that is too low only delays entries. In an earlier term, a node can vote a second time.
         () => ({ unsafe: what === 'term' }),
       );

@@ -8,20 +8,24 @@ import {
   lastIndexOf,
   printContents,
 } from '#harness/checkers/raft/node-view';
-import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
+import { capitalized } from '#harness/checkers/raft/invariants/print-nodes';
+import { type ActorOfNode, type RaftInvariant, nodeActor, violated } from '#harness/checkers/raft/raft-invariant';
 
 /** No two nodes commit different entries at the same index. */
 export class StateMachineSafety implements RaftInvariant {
   /** The committed entries. The position in the array is the index of the entry. */
   private readonly committed: (ViewedEntry & { readonly node: number })[] = [];
 
-  constructor(private readonly durable: (node: number) => Pick<DurableLog, 'has'>) {}
+  constructor(
+    private readonly durable: (node: number) => Pick<DurableLog, 'has'>,
+    private readonly actorOf: ActorOfNode = nodeActor,
+  ) {}
 
   check(change: NodeChange): void {
     const { before, after, firstChanged, isSameIncarnation } = change;
     if (after.commit > lastIndexOf(after)) {
       const message =
-        `The commit index of node ${after.node} is ${after.commit}. ` +
+        `The commit index of ${this.actorOf(after.node)} is ${after.commit}. ` +
         `Expected an index of its log, found that its log ends at ${lastIndexOf(after)}.`;
       throw violated('state machine safety', 'figure 3; section 5.4.3', message);
     }
@@ -38,8 +42,8 @@ export class StateMachineSafety implements RaftInvariant {
     const [found, expected] =
       entry.term === other.term ? printContents(entry, other).map((text) => ` with ${text}`) : ['', ''];
     const message =
-      `Node ${node} committed its entry ${index} of term ${entry.term}${found}. Expected the ` +
-      `entry that node ${other.node} had committed at this index, of term ${other.term}${expected}.`;
+      `${capitalized(this.actorOf(node))} committed its entry ${index} of term ${entry.term}${found}. Expected the ` +
+      `entry that ${this.actorOf(other.node)} had committed at this index, of term ${other.term}${expected}.`;
     throw violated('state machine safety', 'figure 3; section 5.4.3', message, () => ({ index }));
   }
 }

@@ -1,5 +1,6 @@
 import { type NodeChange, type NodeView, lastIndexOf, termOf } from '#harness/checkers/raft/node-view';
-import { type RaftInvariant, violated } from '#harness/checkers/raft/raft-invariant';
+import { capitalized } from '#harness/checkers/raft/invariants/print-nodes';
+import { type ActorOfNode, type RaftInvariant, nodeActor, violated } from '#harness/checkers/raft/raft-invariant';
 import type { Message } from '#kit/wire/raft';
 
 interface LastEntry {
@@ -16,6 +17,8 @@ export class UpToDateCandidate implements RaftInvariant {
   private readonly candidates = new Map<number, Map<number, LastEntry>>();
   /** For each node, the last term in which it has granted its vote. */
   private readonly grantedIn = new Map<number, number>();
+
+  constructor(private readonly actorOf: ActorOfNode = nodeActor) {}
 
   grantsVote({ from, term }: Message): void {
     this.grantedIn.set(from, term);
@@ -55,10 +58,11 @@ export class UpToDateCandidate implements RaftInvariant {
       (candidate.term === own.term && candidate.index >= own.index)
     )
       return;
+    const [who, whom] = [this.actorOf(voter.node), this.actorOf(voter.vote)];
     const message =
-      `Node ${voter.node} voted for node ${voter.vote} in term ${voter.term}. Expected the log of node ` +
-      `${voter.vote} to be at least as up-to-date as its own, found that the last entry of node ${voter.vote} is ` +
-      `${printEntry(candidate)}, and the last entry of node ${voter.node} is ${printEntry(own)}.`;
+      `${capitalized(who)} voted for ${whom} in term ${voter.term}. Expected the log of ${whom} ` +
+      `to be at least as up-to-date as its own, found that the last entry of ${whom} is ` +
+      `${printEntry(candidate)}, and the last entry of ${who} is ${printEntry(own)}.`;
     // A node that records the vote and then refuses it has only wasted its vote.
     const unsafe = this.grantedIn.get(voter.node) === voter.term;
     throw violated('vote for an up-to-date log', 'figure 2, RequestVote; section 5.4.1', message, () => ({ unsafe }));
