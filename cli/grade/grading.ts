@@ -121,7 +121,7 @@ export class Grading {
     this.known = new KnownResults(solution, this.folders, selection, flags);
     if (hasWitness(this.code) && flags.inProcess !== true) this.witness = new Witness(course, () => pool, flags.fresh);
     this.saved = new SavedGrades(solution, selection.assumed);
-    this.reports = new Reports(flags.report, this.code);
+    this.reports = new Reports(flags.report, this.code, { isReplay: flags.replay !== undefined });
     this.budget = gradeBudget(selection.tests);
     const { plans: tests, results: remembered } = this.known;
     this.progress = makeProgress(

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 
 import { optional } from '#grader/run/explain/omissions';
@@ -17,15 +18,29 @@ export interface ReportSource {
   readonly report: FailureReport;
 }
 
-/** `undefined` if the run has no report. */
-export function reportSource(folder: string, run: TestRun, code: GradedCode): ReportSource | undefined {
+/**
+ * `undefined` if the run has no report.
+ * @param isReplay whether the run comes from a file. Many such runs can have one seed, so each gets a name of its own.
+ */
+export function reportSource(
+  folder: string,
+  run: TestRun,
+  code: GradedCode,
+  { isReplay = false } = {},
+): ReportSource | undefined {
   if (run.explanation === undefined) return undefined;
   const { seed, variation } = run.explanation;
-  const base = withSlashes(join(folder, `${run.test.id.replace('/', '-')}-${run.smallestFailure!.seed}`));
+  const replay: ReplayFile = { schema: 1, test: run.test.id, seed, variation: { steps: {}, ...variation } };
+  const name = `${run.test.id.replace('/', '-')}-${run.smallestFailure!.seed}`;
+  const base = withSlashes(join(folder, isReplay ? `${name}-replay-${digest(replay)}` : name));
   const replayed = { kind: 'file', testId: run.test.id, file: `${base}.replay.json` } as const;
   return optional('report', () => ({
     base,
-    replay: { schema: 1, test: run.test.id, seed, variation: { steps: {}, ...variation } },
+    replay,
     report: reportData(run, run.explanation!, replayed, code),
   }));
+}
+
+function digest(replay: ReplayFile): string {
+  return createHash('sha256').update(JSON.stringify(replay)).digest('hex').slice(0, 8);
 }

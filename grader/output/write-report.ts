@@ -63,6 +63,7 @@ export class Reports {
   constructor(
     private readonly folder: string,
     private readonly code: GradedCode,
+    private readonly options: { readonly isReplay?: boolean } = {},
   ) {}
 
   write(run: TestRun): void {
@@ -70,7 +71,7 @@ export class Reports {
   }
 
   private explainAndWrite(run: TestRun): void {
-    const source = reportSource(this.folder, run, this.code);
+    const source = reportSource(this.folder, run, this.code, this.options);
     if (source === undefined) return;
     this.explanations.set(run.test.id, explanationOf(source));
     try {

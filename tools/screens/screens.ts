@@ -85,7 +85,8 @@ function makeScreen(name: string, mutants: readonly Mutant[], folder: string): P
   return group in OWN_LABS ? gradeOwnLab({ lab: group, mutant: rest }, folder) : gradeMutant(name, mutants, folder);
 }
 
-function reportsIn(folder: string): FailureReport[] {
+/** The data of the reports in a folder. */
+export function reportsIn(folder: string): FailureReport[] {
   const pages = existsSync(folder) ? readdirSync(folder).filter((file) => file.endsWith('.html')) : [];
   const data = new RegExp(`id="${DATA_ID}">(.*?)</script>`, 's');
   return pages.map((file) => JSON.parse(data.exec(read(join(folder, file)))![1]!) as FailureReport);
