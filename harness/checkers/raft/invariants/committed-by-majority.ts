@@ -43,8 +43,8 @@ export class CommittedByMajority implements RaftInvariant {
   private checkCommit(leader: NodeView, term: number): void {
     const { node, commit } = leader;
     const done =
-      `${capitalized(this.actorOf(node))}, the leader of term ${leader.term}, moved its commit index to entry ${commit} of ` +
-      `term ${term}.`;
+      `${capitalized(this.actorOf(node))}, the leader of term ${leader.term}, ` +
+      `moved its commit index to entry ${commit} of term ${term}.`;
     if (term !== leader.term)
       throw violated('commit', SECTION, `${done} Expected an entry of its own term, ${leader.term}.`, () => ({
         index: commit,

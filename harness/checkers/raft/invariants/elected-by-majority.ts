@@ -50,8 +50,8 @@ export class ElectedByMajority implements RaftInvariant {
     if (voters.length * 2 > members.length) return;
     const message =
       `${capitalized(this.actorOf(node))} became the leader of term ${term}. Expected that a majority of the ` +
-      `${groups === undefined ? 'members' : 'voters'}, ${printNodes(members, this.actorOf)}, have voted for it in this term, ` +
-      `found ${voters.length} of ${quantity(members.length, 'vote')}: ` +
+      `${groups === undefined ? 'members' : 'voters'}, ${printNodes(members, this.actorOf)}, ` +
+      `have voted for it in this term, found ${voters.length} of ${quantity(members.length, 'vote')}: ` +
       `${members.map((member) => this.printVote(member, term)).join(', ')}.`;
     throw violated('elected by a majority', 'figure 2, candidates; section 5.2', message);
   }

@@ -37,9 +37,10 @@ export class EntryOrigin implements RaftInvariant {
   private checkReceived({ node, role, term: nodeTerm, members }: NodeView, index: number, term: number): void {
     if (members.some((member) => member !== node && this.durable(member).has(index, term))) return;
     const message =
-      `${capitalized(this.actorOf(node))}, a ${role} in term ${nodeTerm}, has a new entry ${index} of term ${term} in its log. Expected ` +
-      `that only the leader of term ${term} creates entries of this term, found that no other ${nodeWord(this.actorOf(node))} has ` +
-      'had this entry.';
+      `${capitalized(this.actorOf(node))}, a ${role} in term ${nodeTerm}, ` +
+      `has a new entry ${index} of term ${term} in its log. ` +
+      `Expected that only the leader of term ${term} creates entries of this term, ` +
+      `found that no other ${nodeWord(this.actorOf(node))} has had this entry.`;
     throw violated('entries from the leader', 'section 5.3', message, () => ({ index }));
   }
 }

@@ -22,8 +22,8 @@ function checkAppended(leader: NodeView, first: number, actorOf: ActorOfNode): v
     const { term } = entryAt(leader, index)!;
     if (term === leader.term) continue;
     const message =
-      `${capitalized(actorOf(leader.node))}, the leader of term ${leader.term}, appended entry ${index} to its own log. ` +
-      `Expected an entry of term ${leader.term}, found one of term ${term}.`;
+      `${capitalized(actorOf(leader.node))}, the leader of term ${leader.term}, ` +
+      `appended entry ${index} to its own log. Expected an entry of term ${leader.term}, found one of term ${term}.`;
     throw violated('leader append-only', 'figure 3; section 5.3', message, () => ({ index }));
   }
 }
