@@ -101,7 +101,9 @@ describeInBrowser('the status page', () => {
 
   test("the chart's marks do not cross its labels", async () => {
     const chart = (await page.locator('#rates svg').boundingBox())!;
-    const labels = await Promise.all((await page.locator('#rates p').all()).map((label) => label.boundingBox()));
+    const labels = await Promise.all(
+      (await page.locator('#rates p:visible').all()).map((label) => label.boundingBox()),
+    );
     expect(labels.filter((box) => box!.y < chart.y + chart.height && box!.y + box!.height > chart.y)).toEqual([]);
   });
 
