@@ -50,11 +50,10 @@ module.exports = {
   // node_modules/.pnpm/…/node_modules/typekv/.
   transformIgnorePatterns: ['/node_modules/(?!\\.pnpm/|typekv/|@exodus/bytes/)'],
   moduleFileExtensions: ['ts', 'js', 'json', 'node'],
+  resolver: join(__dirname, 'jest-resolver.js'),
   moduleNameMapper: {
     '^typekv/lab$': join(ROOT, 'grader', 'jest', 'lab.ts'),
     '^#labs/(.*?)(?:\\.[jt]s)?$': '<rootDir>/labs/$1',
     '^(?:#|typekv/)(kit|cluster)/(.*?)(?:\\.[jt]s)?$': join(ROOT, '$1', '$2.ts'),
-    // As for the compiler, `./log.js` can mean `./log.ts`.
-    '^(\\.\\.?/.*)\\.js$': ['$1.js', '$1.ts'],
   },
 };

@@ -147,6 +147,29 @@ export const same = (expected, found) => check('Requests', { what: 'it', expecte
   ]);
 });
 
+test('jest loads the TypeScript file that a grade loads, even if old JavaScript lies beside it', async () => {
+  const preset = JSON.stringify(join(PROJECT_ROOT, 'harness', 'typescript', 'jest-preset.js'));
+  const folder = join(project, 'stale');
+  const imports = ['./helper', './helper.js', '../lab1/helper.js', '#labs/lab1/helper.js', './keys', '#labs/lab1/keys'];
+  writeFiles(folder, {
+    'package.json': '{}',
+    'jest.config.js': `module.exports = require(${preset});`,
+    'labs/lab1/helper.ts': 'export const version: number = 2;',
+    'labs/lab1/helper.js': 'exports.version = 1;',
+    'labs/lab1/keys/index.ts': 'export const version: number = 2;',
+    'labs/lab1/keys.js': 'exports.version = 1;',
+    'labs/lab1/stale.test.ts': `test.each(${JSON.stringify(imports)})('%s', (path) =>
+      expect(require(path).version).toBe(2));`,
+  });
+  symlinkSync(join(PROJECT_ROOT, 'node_modules'), join(folder, 'node_modules'), 'junction');
+  const jest = join(PROJECT_ROOT, 'node_modules', 'jest', 'bin', 'jest.js');
+  const { stderr } = await ended(
+    spawn(process.execPath, [jest], { cwd: folder, env: { ...process.env, NO_COLOR: '1' } }),
+  );
+  rmSync(folder, { recursive: true });
+  expect(stderr).toMatch(/^Tests: +6 passed, 6 total$/m);
+});
+
 test('jest runs a test in a describe, and skips the tests of a part that is not started', async () => {
   const inBlock = example.replace(/^test\([^]*/m, (test) => `describe('stores', () => {${test}});`);
   const preset = JSON.stringify(join(PROJECT_ROOT, 'harness', 'typescript', 'jest-preset.js'));
