@@ -1,4 +1,5 @@
 /** What is left to do after the failure that is shown: the other failing tests, and the other wrong functions. */
+import { partOf } from '#grader/run/gates';
 import type { TestResult } from '#grader/run/results';
 import type { TestRun } from '#grader/run/test-run';
 import type { SeenClauses } from '#grader/worker/task';
@@ -105,6 +106,19 @@ function printRows(rows: readonly (readonly string[])[], columns: number): strin
 function wrapItem(item: string, columns: number): string[] {
   if (item.length + 2 <= columns) return [`  ${item}`];
   return wrap(item, columns - 4).map((line, i) => (i === 0 ? `  ${line}` : `    ${line}`));
+}
+
+/** Names the failing tests by part, as `--test` accepts them. Empty if there is only one, because a grade shows it. */
+export function printFailingTests(tests: readonly TestResult[], columns: number): string[] {
+  const failed = tests.filter(({ verdict }) => verdict !== 'unknown');
+  if (failed.length === 0 || tests.length === 1) return [];
+  const namesByPart = new Map<string, string[]>();
+  for (const { id } of failed) {
+    const part = partOf(id);
+    namesByPart.set(part, [...(namesByPart.get(part) ?? []), id.slice(part.length + 1)]);
+  }
+  const lines = [...namesByPart].flatMap(([part, names]) => wrapItem(`${part}: ${names.join(', ')}`, columns));
+  return ['Failing tests:', ...lines, ''];
 }
 
 /** `3 more tests fail at a stub, and 1 on the property "scan".` A clause gives no place: it may not be the cause. */

@@ -84,6 +84,18 @@ test('of the tests that fail for one reason, that of the earliest task is shown,
   expect(text).toContain('\n2 more tests fail on the property "requests".\n');
 });
 
+test('a grade names every failing test, above the failure that it shows', () => {
+  const [list] = print([passed(CATALOGUE[0]!.id), ...CATALOGUE.slice(1).map(({ id }) => failed(id))]).split('FAILED');
+  const named = [...list!.matchAll(/^ {2}(\w+): (.*(?:\n {4}.*)*)/gm)].flatMap(([, part, names]) =>
+    names!.split(/,\s+/).map((name) => `${part}/${name}`),
+  );
+  expect(named.sort()).toEqual(
+    CATALOGUE.slice(1)
+      .map(({ id }) => id)
+      .sort(),
+  );
+});
+
 test('further failures take one sentence, by function, or else by what is wrong', () => {
   const thrown = (id: string, name: string, line: number): TestResult =>
     failed(id, { rule: 'exception', message: `TypeError: ${id}`, stack: [{ name, method: name, file: 'a.ts', line }] });
@@ -179,7 +191,8 @@ test('failures fit on one screen: the most basic in full, others in a sentence, 
   const long = 'It is another value than the one that was expected there, and the one before it. '.repeat(30);
   const tests = ids.map((id) => failed(id, { rule: id, message: `get "${id}": ${long}\n    at get (${id}.ts:1:1)` }));
   for (const count of [2, 3, 6, 20]) {
-    const lines = print([...tests.slice(0, count), passed('lab1/real-grpc')]).split('\n');
+    const text = print([...tests.slice(0, count), passed('lab1/real-grpc')]);
+    const lines = text.slice(text.indexOf('FAILED')).split('\n');
     expect(lines.length).toBeLessThanOrEqual(32);
     expect(lines.filter((line) => line.startsWith('FAILED'))).toEqual([lines[0]]);
     expect(lines.at(-2)).toBe(`1 of 100 points  (passed: 1 of ${count + 1} tests)`);
@@ -196,7 +209,7 @@ test('a reason is shown by a test whose title is about the violated property', (
     failed('lab1/buffers-are-copies', { ...answers, eventsShrunk: 2 }),
     failed('lab1/delete', { ...answers, eventsShrunk: 50 }),
   ]);
-  expect(text).toMatch(/^FAILED {2}lab1\/delete,/);
+  expect(text).toMatch(/^FAILED {2}lab1\/delete,/m);
 });
 
 test('a function that no file exports has a title of its own, and nothing to read', () => {

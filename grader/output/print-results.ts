@@ -14,6 +14,7 @@ import { visibleText, visibleTexts } from '#kit/visible-text';
 
 import { failedTests } from './failure-reasons';
 import { explainNoVerdict } from './no-verdict';
+import { printFailingTests } from './other-failures';
 import { printCosts } from './print-costs';
 import { type FailureStyle, SCREEN_LINES } from './print-failure';
 import { type FailureDetails, printReasons } from './print-reasons';
@@ -47,7 +48,14 @@ export function printResults(graded: GradeResults, options: PrintOptions): strin
   // Type errors and slips come first, because they give the exact line of a mistake.
   const findings = printFindings(options, paint);
   const sum = printSum(results, failed, paint);
-  const reasons = options.omitsReasons === true ? [] : printReasons(failed, options, SCREEN_LINES - sum.length, paint);
+  // The list of tests can be long, so it stands above the failure, which must stay on the screen.
+  const reasons =
+    options.omitsReasons === true
+      ? []
+      : [
+          ...printFailingTests(failed, paint.columns),
+          ...printReasons(failed, options, SCREEN_LINES - sum.length, paint),
+        ];
   return [
     ...findings,
     ...(failed.length === 0 ? [printTable(results, paint), '', ...printFigures(results, paint.columns)] : []),
