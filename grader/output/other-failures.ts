@@ -68,7 +68,11 @@ export function printBrokenFunctions(
   const where = ({ file, line }: Place): string => `${file}:${line}`;
   if (failed.length === 1) {
     const lines = listed.flatMap(({ place, text }) => wrapItem(`${where(place)}  ${text}`, columns));
-    return [...wrap('Other functions have broken their contracts in this test:', columns), ...lines, ...more];
+    return [
+      ...wrap('Other mistakes in this test, which are not known to cause this failure:', columns),
+      ...lines,
+      ...more,
+    ];
   }
 
   // `--test` accepts a name without its part, which saves room.

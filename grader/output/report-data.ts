@@ -38,7 +38,7 @@ export function reportData(
   const { test, smallestFailure } = run;
   const { course } = code;
   const { seed: shownSeed, verdict, property, message, faults, description, operations, anomaly } = explained;
-  const { events: part, isScripted, leftOut, names, followsClause } = explained.part;
+  const { events: part, isScripted, leftOut, names } = explained.part;
   const events = isScripted ? withoutIdle(reportEvents(part)) : reportEvents(part);
   const { topic, headline } = recordOf(property);
   const replay = replayed === undefined ? '' : replayCommand(replayed, code);
@@ -79,7 +79,7 @@ export function reportData(
   const { story, clues, clauseStep } =
     optional('story', () => explainRun({ ...report, topic, subject: explained.subject, events })) ??
     withoutStory(message);
-  const when = { ...(clauseStep !== undefined && { step: clauseStep }), ...(followsClause && { isEarlier: true }) };
+  const when = clauseStep === undefined ? {} : { step: clauseStep };
   const failure = {
     ...explained,
     docs: docsOf(test, property, course, explained.cause),

@@ -10,7 +10,7 @@ import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import { type RunTestsOptions, runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
-import { breakReference, inDelete } from '#grader/run/testing/broken-solution';
+import { type Replacement, breakReference, inDelete, withReplacements } from '#grader/run/testing/broken-solution';
 
 const solution = inDelete("return { error: '' };");
 const pool = makePool(1);
@@ -118,3 +118,36 @@ test.each([false, true])(
     ]);
   },
 );
+
+/** The run of one seed of a test, for the reference with these changes. */
+async function runWith(id: string, seed: number, ...replacements: Replacement[]): Promise<TestRun> {
+  const { folder, discard } = withReplacements(replacements);
+  const { parts, tests } = select({ parts: [id.split('/')[0]!], test: [id], seeds: 1 }, EDITION);
+  const plans = tests.map((plan) => ({ ...plan, firstSeed: seed }));
+  const folders = foldersFor({ name: 'labs', folder }, parts, new Set());
+  const [run] = await runTests(pool, folders, plans, { course: EDITION }).finally(discard);
+  return run!;
+}
+
+test('a failed prewrite names the record that no choice of the page allows it to pass, and lists it first', async () => {
+  const passes = 'if (newest?.kind === WriteKind.Rollback && newest.startTimestamp !== startTs) return undefined; $&';
+  const run = await runWith('lab4b/random-requests', 4, ['lab4b/prewrite.ts', 'if (newest === undefined ||', passes]);
+  expect(run.smallestFailure!.failure.message).toMatch(/the record at (\d+)\.[^]*had:\n +write of "ab" at \1: .* 15\n/);
+});
+
+test('a clause that broke before the failing case began is not marked, but stays known as another mistake', async () => {
+  const file = 'lab2b/apply.ts';
+  const writesEach = `for (const proposal of applied.proposals) answer(engine, applied, proposal);
+    batch.push(putApplyState(peer.regionId, peer.applyState));
+    await engine.write(batch.splice(0), { sync: true });`;
+  const run = await runWith(
+    'lab2b/overwritten-proposal',
+    1,
+    [file, 'results.push(applied);', writesEach],
+    [file, '    }\n    batch.push(putApplyState(peer.regionId, peer.applyState));', '    }'],
+    [file, 'peer.proposals.filter(isDecided)', 'peer.proposals.filter((each) => each.index === index).slice(0, 1)'],
+    [file, '!isDecided(proposal)', '!decided.includes(proposal)'],
+  );
+  expect([run.smallestFailure!.failure.property, failedClause(run)]).toEqual(['one answer each', undefined]);
+  expect(run.seenClauses!.broken.map(({ name }) => name)).toContain('applyCommitted');
+});

@@ -23,11 +23,16 @@ const marksCause = ({ mark }: JudgedFailure): boolean => mark === 'cause';
 const firstIsCause = ({ firstClause }: JudgedFailure): boolean => firstClause === 'cause';
 
 const MEASURES: readonly Measure[] = [
+  {
+    title: 'marks that are a cause',
+    percentMin: 95,
+    outcomes: ({ failures }) => failures.filter(({ mark }) => mark !== 'no mark').map(marksCause),
+  },
   { title: 'failing runs that mark a cause', percentMin: 83, outcomes: ({ failures }) => failures.map(marksCause) },
   { title: '  if the first clause were marked', percentMin: 0, outcomes: ({ failures }) => failures.map(firstIsCause) },
   {
     title: 'shown failures that mark a cause',
-    percentMin: 85,
+    percentMin: 80,
     outcomes: ({ failures }) => failures.slice(0, 1).map(marksCause),
   },
   {
