@@ -46,10 +46,10 @@ const STEPS_MIN = 4;
 export const SHORT_PRINTED = { count: 4, rowsEach: 1 };
 
 /** Each of these removes a piece that the report has too. The least useful piece comes first. */
-const DISPENSABLE: readonly ((view: FailureView) => FailureView)[] = [
+const DISPENSABLE: readonly ((view: FailureView, facts: FailureFacts) => FailureView)[] = [
   (view) => withoutAction(view, 'More'),
-  // Without a clause, only the title says what was expected.
-  (view) => (view.clause === undefined ? view : { ...view, title: '' }),
+  // Without a clause, only the title says what was expected. And only the title names the failing case.
+  (view, facts) => (view.clause === undefined || facts.case !== undefined ? view : { ...view, title: '' }),
   (view) => ({ ...view, clause: view.clause && { ...view.clause, given: undefined } }),
   (view) => (hasAction(view, 'Report') ? withoutAction(view, 'Repeat') : view),
 ];
@@ -87,7 +87,7 @@ export function printFailure(
 
   for (let count = 1; count <= DISPENSABLE.length; count++) {
     const trim = (view: FailureView): FailureView =>
-      DISPENSABLE.slice(0, count).reduce((left, remove) => remove(left), view);
+      DISPENSABLE.slice(0, count).reduce((left, remove) => remove(left, facts), view);
     const trimmed = fit(facts, room, (view) => printDense(trim(view)));
     if (trimmed.length <= room) return trimmed;
   }

@@ -108,6 +108,14 @@ test('further failures take one sentence, by function, or else by what is wrong'
   expect(describeOthers(tests, 'full')).toBe('3 more tests fail in rawGet, and 1 on the property "scan".');
 });
 
+test('a failure that is too long for the screen still names its case', () => {
+  const clause = { text: 'rawScan skipped a key', file: 'a.ts', line: 1, function: 'rawScan', hint: 'Why?' };
+  const tests = [failed('lab1/scan-bounds', { rule: 'scan', clause, case: 'A scan of an empty range' })];
+  const style = { ...CODE, colors: createColors(false), columns: COLUMNS };
+  for (let room = 5; room <= 24; room++)
+    expect(printReasons(tests, {}, room, style)).toContain('A scan of an empty range');
+});
+
 test('a grade lists the functions of other clauses only with full help', () => {
   const clause = { text: 'rawScan skipped a key', file: 'a.ts', line: 1, function: 'rawScan', hint: 'Why?' };
   const tests = [failed('lab1/put-then-get'), failed('lab1/scan-bounds', { rule: 'scan', clause })];

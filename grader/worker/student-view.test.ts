@@ -54,6 +54,22 @@ test('an engine error that arrives as text, or without the stack of its caller, 
   expect(view(refused[0]!.error, options)).toBe(refused[0]!.error);
 });
 
+test('an error that earlier requests got at several lines names none of them', () => {
+  const message = 'there is no column family "nobody"';
+  const at = (file: string, isOld: boolean) => ({
+    error: message,
+    message,
+    stack: frame(file),
+    isHidden: false,
+    isOld,
+  });
+  const shown = (isOld: boolean): string => {
+    const refused = [at('labs/lab1/raw-api.ts', isOld), at('labs/lab1/standalone-storage.ts', true)];
+    return view('any', { root, solution, refused }, message);
+  };
+  expect([shown(true), shown(false)]).toEqual(['any', expect.stringContaining('raw-api.ts')]);
+});
+
 test('a wrong result directly after a failed call names this call, if the solution hid its error', () => {
   const refused = [
     {

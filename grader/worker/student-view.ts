@@ -208,7 +208,11 @@ function missingAwait({ earlyAnswer: early, solution }: StudentViewOptions): Fin
  * @param error see `Diagnosis.error`
  */
 function failedCall(error: string | undefined, { refused = [], solution }: StudentViewOptions): Finding | undefined {
-  const passedOn = refused.find(({ message }) => error?.includes(message));
+  const alike = refused.filter(({ message }) => error?.includes(message));
+  const places = new Set(alike.map(({ stack }) => callers(stack, solution)[0]?.printed));
+  // Only the text of the error is known. If earlier requests got it at several lines, it can come from any of them.
+  if (alike[0]?.isOld === true && places.size > 1) return undefined;
+  const passedOn = alike[0];
   const call = passedOn ?? refused.find(({ isHidden }) => isHidden);
   const frames = callers(call?.stack ?? '', solution);
   if (call === undefined || frames.length === 0) return undefined;

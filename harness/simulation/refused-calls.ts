@@ -14,6 +14,8 @@ export interface RefusedCall {
    * Whether the solution may have swallowed the error: this was the last call, and its error did not reach the test.
    */
   readonly isHidden: boolean;
+  /** Whether the test has sent another request since the call. */
+  readonly isOld?: boolean;
 }
 
 /** The errors that a test has received and expected. */
@@ -66,11 +68,14 @@ export class RecentCalls {
   /** The calls that failed, most recent first. Call this only after the run. */
   async refused(): Promise<RefusedCall[]> {
     const last = this.calls.at(-1);
-    const calls = await Promise.all([...this.calls].reverse().map(refusedCall));
+    const recent = this.calls.toReversed();
+    const calls = await Promise.all(recent.map(refusedCall));
     return calls.flatMap((call, i) => {
       if (call === undefined) return [];
       const { isExpected, ...refused } = call;
-      return { ...refused, isHidden: i === 0 && !isExpected && !this.isAnswered(call.error, last!.eventsBefore) };
+      const isHidden = i === 0 && !isExpected && !this.isAnswered(call.error, last!.eventsBefore);
+      const isOld = ofKind(this.trace.since(recent[i]!.eventsBefore), 'call', 'invoke').length > 0;
+      return { ...refused, isHidden, isOld };
     });
   }
 

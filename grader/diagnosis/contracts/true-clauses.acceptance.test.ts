@@ -267,3 +267,28 @@ test('a resolve with several updates is blamed for a lock that it leaves', async
   const twice = 'await store.update(startVersion, [], async () => undefined); keys.pop(); $&';
   expect(await clauseText(['lab4c/resolve-lock.ts', 'return store.update(', twice])).toMatch(/keys still locked/);
 });
+
+test.each<[string, Replacement, RegExp]>([
+  [
+    'lab2c/install-replaces',
+    ['lab2c/install-snapshot.ts', 'await replaceData(', 'if (data) return; $&'],
+    /added nothing to the batch, and changed no state/,
+  ],
+  [
+    'lab2c/snapshot-restores',
+    ['lab2c/raft-snapshot.ts', '[...confState!.nodes].sort((left, right) => left - right)', '[...confState!.nodes]'],
+    /ascending order.*any order/,
+  ],
+  [
+    'lab3b/transfer-command',
+    ['lab3b/transfer-leader.ts', ', transferLeader: {} }', ' }'],
+    /without the field `transferLeader`.*a field for that type/,
+  ],
+  [
+    'lab2b/one-synced-batch',
+    ['lab2b/handle-readies.ts', 'persistReady(peer, ready, batch);', '$& await engine.write(batch, { sync: true });'],
+    /synced writes: 1 . more than 1/,
+  ],
+])('in %s, the clause, its values and its hint are about the mistake itself', async (id, replacement, expected) => {
+  expect(await clauseIn(id, [replacement])).toMatch(expected);
+});

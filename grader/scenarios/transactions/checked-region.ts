@@ -6,14 +6,14 @@ import {
   describeRecords,
   describeRecordsOf,
 } from '#grader/scenarios/mvcc/mvcc-region';
-import { modelOfKey, recordsOf, withLocks } from '#grader/scenarios/mvcc/region-model';
+import { EMPTY_REGION, modelOfKey, recordsOf, withLocks } from '#grader/scenarios/mvcc/region-model';
 import type { RequestName } from '#grader/scenarios/mvcc/transaction-requests';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Overlooked } from '#harness/verdict/detail';
 import type { Property } from '#harness/verdict/property';
 import type { WriteBatch } from '#kit/engine';
-import type { MemTree } from '#kit/engines/mem-tree';
+import { MemTree } from '#kit/engines/mem-tree';
 import { locked } from '#kit/mvcc/key-errors';
 import type { Lock } from '#kit/mvcc/lock';
 import { type CommitRequest, GetResponse, type KeyError, type PrewriteRequest } from '#kit/wire/kvrpc';
@@ -22,7 +22,7 @@ import { type AnyRequest, HANDLER_OF, describeRequest, keysOf } from './any-requ
 import { ABORT, SUCCESS, printResponses, sameResponse } from './compare-responses';
 import { damagesData, misleadsClient } from './harm';
 import { needlessWrites } from './needless-writes';
-import { allowedErrors } from './prewrite-errors';
+import { allowedErrors, missedErrors } from './prewrite-errors';
 import { aboutRecords, aboutResponses } from './request-subjects';
 import { getAt } from './requests';
 import { compareResponses, indentedSome, shortened } from './shorten';
@@ -41,6 +41,8 @@ export interface Expectation {
   readonly why?: string;
   /** The keys whose records a message lists. Default: all. */
   readonly keys?: readonly Uint8Array[];
+  /** The records that make the expected response necessary. Default: none. */
+  readonly deciding?: WriteBatch;
 }
 
 type Outcome = Pick<Expectation, 'response' | 'disk'>;
@@ -169,11 +171,12 @@ export class CheckedRegion {
     const [meanwhile, after] = [this.written, this.disk];
     const isChosen = (outcome?: Outcome): boolean =>
       outcome !== undefined && sameResponse(name, outcome.response, found, overlooked);
-    const other =
-      name === 'kvPrewrite' && !isChosen(usual)
-        ? allowedPrewrite(before, request as PrewriteRequest, found, overlooked)
-        : usual.alternative;
-    const expectation = { ...usual, ...(isChosen(other) && other) };
+    const isOtherPrewrite = name === 'kvPrewrite' && !isChosen(usual);
+    const other = isOtherPrewrite
+      ? allowedPrewrite(before, request as PrewriteRequest, found, overlooked)
+      : usual.alternative;
+    const missed = isOtherPrewrite ? missedPrewrite(before, request as PrewriteRequest, found) : undefined;
+    const expectation = { ...usual, ...(isChosen(other) ? other : missed) };
     const exchange: Exchange = {
       text,
       before,
@@ -207,10 +210,10 @@ export class CheckedRegion {
 
   private checkExchange(
     { text, before, isRight, print, isUnsafe }: Exchange,
-    { disk, property, ofRecords = property, why, keys }: Expectation,
+    { disk, property, ofRecords = property, why, keys, deciding }: Expectation,
   ): void {
     const what = shortened(text);
-    const reason = (): string => `${why === undefined ? '' : `${why}\n`}${describeStart(before, keys)}`;
+    const reason = (): string => `${why === undefined ? '' : `${why}\n`}${describeStart(before, keys, deciding)}`;
     check(
       isRight(),
       property,
@@ -238,12 +241,26 @@ export class CheckedRegion {
   }
 }
 
-/** Describes the records that a request has met: those of `keys`, or else all. */
-function describeStart(disk: MemTree, keys: readonly Uint8Array[] | undefined): string {
-  const records = keys === undefined ? describeRecords(disk) : keys.flatMap((key) => describeRecordsOf(disk, key));
+/**
+ * Describes the records that a request has met: those of `keys`, or else all.
+ * @param deciding these records come first, because a screen may have room for only one
+ */
+function describeStart(disk: MemTree, keys: readonly Uint8Array[] | undefined, deciding: WriteBatch = []): string {
+  const all = keys === undefined ? describeRecords(disk) : keys.flatMap((key) => describeRecordsOf(disk, key));
+  const records = [...new Set([...describeRecords(MemTree.empty().apply(deciding)), ...all])];
   const itsKeys = keys?.length === 1 ? 'its key' : 'its keys';
   const start = `When the request was sent, ${keys === undefined ? 'the region' : itsKeys} had`;
   return records.length === 0 ? `${start} no lock and no record.` : `${start}:\n${indentedSome(records)}`;
+}
+
+/** What a prewrite that has succeeded should have answered, whichever choices it makes. See `missedErrors`. */
+function missedPrewrite(before: MemTree, request: PrewriteRequest, found: unknown): Partial<Expectation> | undefined {
+  const errors = missedErrors((key) => modelOfKey(before, key), request, found);
+  const conflict = errors?.[0]?.conflict;
+  if (conflict === undefined) return errors && { response: { errors } };
+  const { writes } = modelOfKey(before, conflict.key);
+  const conflicting = writes.filter(({ commitTimestamp }) => commitTimestamp === conflict.conflictTs);
+  return { response: { errors }, deciding: recordsOf({ ...EMPTY_REGION, writes: conflicting }) };
 }
 
 /** The response and the disk of the choice that a prewrite has made; `undefined` if the page does not allow it. */

@@ -34,6 +34,20 @@ export function allowedErrors(
   return undefined;
 }
 
+/**
+ * If the response `found` has no errors, the errors that no choice of the page avoids. A failure names these, because
+ * the solution may be right to pass the other records. `undefined` if there are none.
+ */
+export function missedErrors(
+  regionOf: (key: Uint8Array) => RegionModel,
+  request: PrewriteRequest,
+  found: unknown,
+): KeyError[] | undefined {
+  if ((found as PrewriteResponse | undefined)?.errors?.length !== 0) return undefined;
+  const errors = prewriteErrors(regionOf, request, { passesRollbacks: true, passesCommitAtStart: true });
+  return errors.length > 0 ? errors : undefined;
+}
+
 /** Those of the errors that the response `found` has, in its order, up to its first error that is not among them. */
 function reportedIn(found: unknown, errors: readonly KeyError[], overlooked: Overlooked): KeyError[] {
   const reported = (found as PrewriteResponse | undefined)?.errors;

@@ -78,7 +78,7 @@ export async function answersWithEveryField(context: ScenarioContext): Promise<v
   const error = epochNotMatch([test.peer.region]);
   test.peer.raft.lead(test.term(11));
   const refused = await execute(test, readCommand(test.header()), 'A read that checkApply refuses', error);
-  refused.expectError('epochNotMatch', 'checkApply returned this error');
+  refused.expectError('epochNotMatch', 'checkApply returns this error for it');
   test.expect('In the answer to a command that checkApply refused, error', refused.last!.response.header?.error, error);
 }
 

@@ -174,7 +174,7 @@ class DrawnRegion {
     for (const { index, callback } of this.waiting) {
       const command = decodeCommand(peer.raft.entries[index - 1]!.data);
       if (index > commit) callback.expectNothingYet('its entry is not committed');
-      else if (isRefused(command)) callback.expectError('epochNotMatch', 'checkApply returned this error');
+      else if (isRefused(command)) callback.expectError('epochNotMatch', 'checkApply returns this error for it');
       else callback.expectDone('its entry is committed and applied');
     }
     this.waiting = this.waiting.filter(({ index }) => index > commit);

@@ -41,7 +41,7 @@ export async function refusedWhenApplied(store: ScriptedStore): Promise<void> {
     check(
       false,
       APPLIED_STATE,
-      () => 'checkApply returned an error for an admin command. Expected no call of applyAdmin, found one.',
+      () => 'checkApply would refuse an admin command. Expected no call of applyAdmin, found one.',
       alwaysUnsafe,
     );
   };
@@ -52,11 +52,11 @@ export async function refusedWhenApplied(store: ScriptedStore): Promise<void> {
     store,
     peer,
     peer.raft.entries.length,
-    'All entries were applied, and checkApply returned an error for some, also for the last',
+    'All entries were applied, and checkApply returns an error for some, also for the last',
   );
   const expected = { moon: 'Io', planet: undefined, star: 'Sirius' };
   for (const [key, value] of Object.entries(expected)) {
-    const what = `checkApply returned an error for all commands but two puts. The value of "${key}"`;
+    const what = `checkApply returns an error for all commands but two puts. The value of "${key}"`;
     checkBytes(
       store.disk.tree.get('default', bytesOf(key)),
       value === undefined ? undefined : bytesOf(value),
@@ -65,10 +65,10 @@ export async function refusedWhenApplied(store: ScriptedStore): Promise<void> {
       alwaysUnsafe,
     );
   }
-  first.expectDone('checkApply returned no error for it');
-  for (const callback of refused) callback.expectError('epochNotMatch', 'checkApply returned this error');
-  last.expectDone('checkApply returned no error for it');
-  expectNoReaders(store, 'A read was applied for which checkApply returned an error');
+  first.expectDone('checkApply returns no error for it');
+  for (const callback of refused) callback.expectError('epochNotMatch', 'checkApply returns this error for it');
+  last.expectDone('checkApply returns no error for it');
+  expectNoReaders(store, 'A read was applied for which checkApply returns an error');
 }
 
 /** An admin command changes the region, and a put follows it in the same ready: it is checked in the changed region. */
@@ -97,7 +97,7 @@ export async function checkedInOrder(store: ScriptedStore): Promise<void> {
   await store.handle(peer);
   peer.raft.commit();
   await store.handle(peer);
-  admin.expectDone('checkApply returned no error for it');
+  admin.expectDone('checkApply returns no error for it');
   put.expectError('epochNotMatch', 'checkApply returns this error from when the admin command before it is applied');
 }
 
@@ -115,15 +115,14 @@ export async function refusedOnFollower(store: ScriptedStore): Promise<void> {
     check(
       false,
       APPLIED_STATE,
-      () =>
-        'On a follower, checkApply returned an error for an admin command. Expected no call of applyAdmin, found one.',
+      () => 'On a follower, checkApply would refuse an admin command. Expected no call of applyAdmin, found one.',
       alwaysUnsafe,
     );
   };
   await store.handle(peer);
-  const what = 'On a follower, checkApply returned an error for the put of "moon". The value of "moon"';
+  const what = 'On a follower, checkApply returns an error for the put of "moon". The value of "moon"';
   checkBytes(store.disk.tree.get('default', bytesOf('moon')), undefined, APPLIED_STATE, what, alwaysUnsafe);
-  expectIndex(store, peer, 2, 'A follower applied two entries, and checkApply returned an error for both');
+  expectIndex(store, peer, 2, 'A follower applied two entries, and checkApply returns an error for both');
 }
 
 /** A follower has no proposal for the command, but `afterWrite` completes the change on each peer. */

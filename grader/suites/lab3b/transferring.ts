@@ -51,11 +51,14 @@ async function starts(context: ScenarioContext): Promise<void> {
     const callback = store.transferLeader(peer, adminFor(peer.region, transferTo(target)), what, PROPERTY);
     callback.expectDone('a transfer is answered when it has started');
     const { adminResponse } = callback.last!.response;
+    check(adminResponse?.cmdType === AdminCmdType.TransferLeader, PROPERTY, () => {
+      const found = adminResponse ? (AdminCmdType[adminResponse.cmdType] ?? 'none') : 'no admin response';
+      return `${what}. Expected a response with the cmdType TransferLeader, found ${found}.`;
+    });
     check(
-      adminResponse?.cmdType === AdminCmdType.TransferLeader && adminResponse.transferLeader !== undefined,
+      adminResponse?.transferLeader !== undefined,
       PROPERTY,
-      () =>
-        `${what}. Expected a TransferLeader response, found the type ${adminResponse?.cmdType ?? 'of no response'}.`,
+      () => `${what}. Expected the field transferLeader in the admin response, found none.`,
     );
     expectTransfers(peer, [target.id], what);
     const entries = peer.raft.entries.length;
