@@ -286,7 +286,7 @@ test.each<[string, Replacement, RegExp]>([
   ],
   [
     'lab2b/one-synced-batch',
-    ['lab2b/handle-readies.ts', 'persistReady(peer, ready, batch);', '$& await engine.write(batch, { sync: true });'],
+    ['lab2b/handle-readies.ts', 'await engine.write(batch, { sync: true });', '{ $& $& $& }'],
     /synced writes: 1 . more than 1/,
   ],
 ])('in %s, the clause, its values and its hint are about the mistake itself', async (id, replacement, expected) => {
