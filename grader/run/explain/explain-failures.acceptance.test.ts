@@ -129,13 +129,13 @@ async function runWith(id: string, seed: number, ...replacements: Replacement[])
   return run!;
 }
 
-test('a failed prewrite names the record that no choice of the page allows it to pass, and lists it first', async () => {
+test('a failed prewrite names the record that no choice of the page passes, and lists it first', async () => {
   const passes = 'if (newest?.kind === WriteKind.Rollback && newest.startTimestamp !== startTs) return undefined; $&';
   const run = await runWith('lab4b/random-requests', 4, ['lab4b/prewrite.ts', 'if (newest === undefined ||', passes]);
   expect(run.smallestFailure!.failure.message).toMatch(/the record at (\d+)\.[^]*had:\n +write of "ab" at \1: .* 15\n/);
 });
 
-test('a clause that broke before the failing case began is not marked, but stays known as another mistake', async () => {
+test('a clause that broke before the failing case began is not marked, but known as another mistake', async () => {
   const file = 'lab2b/apply.ts';
   const writesEach = `for (const proposal of applied.proposals) answer(engine, applied, proposal);
     batch.push(putApplyState(peer.regionId, peer.applyState));
