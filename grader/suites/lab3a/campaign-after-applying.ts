@@ -14,6 +14,7 @@ import { makeEntry } from '#kit/raft/message';
 import { ConfChange, type Entry, EntryType, MessageType } from '#kit/wire/raft';
 
 import { needsRemainingMembers } from './candidate-removes';
+import { countsVotesInAnyOrder } from './drawn-election';
 import { findsChangeInHugeLog } from './extremes';
 import { addNode, foundersStorage, logStart } from '#grader/scenarios/raft/changes';
 import { MemberNode } from './member-node';
@@ -49,6 +50,7 @@ export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applyin
     testCase('A candidate that applies a removal needs a majority of the remaining members', needsRemainingMembers, {
       onlyWith: CLUSTER_INPUTS,
     }),
+    testCase('Only the votes of a majority elect a candidate that applies a change', countsVotesInAnyOrder),
   ],
 });
 
