@@ -12,7 +12,7 @@ import type { LogState } from '#kit/raft/state';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-import { type AppendFields, appendMessage, entriesOf } from '#grader/scenarios/raft/fake-messages';
+import { type AppendFields, appendMessage, entriesOf, repeated } from '#grader/scenarios/raft/fake-messages';
 import type { LogModule } from './log-model';
 import { ScriptedGroup } from '#grader/scenarios/raft/scripted-group';
 import { type ScriptedCode, loadCode } from '#grader/scenarios/raft/scripted-node';
@@ -225,6 +225,8 @@ async function followerAppends(context: ScenarioContext): Promise<void> {
   const older = appendOf2({ index: 4, logTerm: 1, entries: entriesOf([1, 1], 5) });
   group.responsesTo(1, older);
   expectLast(group, 12, 'an append that ends before the snapshot at 10');
+  const first = appendOf2({ index: 0, logTerm: 0, entries: entriesOf([...repeated(1, 8), 2, 2, 2, 3]) });
+  expectMatch(group, first, 12, 'an append with entries 1 to 12, which begins at index 0', 10);
   expectMatch(
     group,
     appendOf2({ index: 10, logTerm: 2, entries: entriesOf([2], 11) }),
