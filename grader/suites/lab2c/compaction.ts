@@ -86,21 +86,28 @@ async function wholeLog(code: ScriptedCode): Promise<void> {
   await log.restart();
 }
 
-/** Otherwise each compaction would take longer than the one before it. Two of the three commands are stale. */
-async function costsLittle(code: ScriptedCode, compactIndex: number): Promise<void> {
+/**
+ * Otherwise each compaction would take longer than the one before it. Two of the three first commands are stale. A
+ * second command follows on the same peer.
+ */
+async function costsLittle(code: ScriptedCode, firstIndex: number): Promise<void> {
   const applyState = { appliedIndex: 510, truncatedIndex: 500, truncatedTerm: 1 };
   const engine = await engineWith(storeDisk({ terms: repeated(1, 510), applyState, commit: 510 }));
   const { applyCompactLog } = code.load('#labs/lab2c/compact-log');
-  const batch: WriteOperation[] = [];
-  applyCompactLog(await loadPeer(code, engine.view()), { compactIndex, compactTerm: 1 }, batch);
-  const { length } = batch;
-  const what = `A log has entries 501 to 510, and a command says to discard the entries up to ${compactIndex}`;
-  check(length <= OPERATIONS_MAX, PROPERTY, () => {
-    return (
-      `${what}. Expected at most ${OPERATIONS_MAX} operations, because those up to 500 are not on disk; ` +
-      `found ${length}.`
-    );
-  });
+  const peer = await loadPeer(code, engine.view());
+  let what = 'A log has entries 501 to 510';
+  for (const compactIndex of [firstIndex, 505]) {
+    const batch: WriteOperation[] = [];
+    applyCompactLog(peer, { compactIndex, compactTerm: 1 }, batch);
+    await engine.write(batch, { sync: false });
+    what += `, and a command says to discard the entries up to ${compactIndex}`;
+    check(batch.length <= OPERATIONS_MAX, PROPERTY, () => {
+      return (
+        `${what}. Expected at most ${OPERATIONS_MAX} operations, because those up to 500 are not on disk; ` +
+        `found ${batch.length}.`
+      );
+    });
+  }
 }
 
 /** A compaction of enough entries to exceed any batch size limit that a solution is likely to have. */

@@ -9,6 +9,7 @@ import type { ModuleScope } from '#harness/simulation/code-source';
 import type { EngineSnapshot, WriteOperation } from '#kit/engine';
 import { bytesOf, printBytes } from '#kit/bytes';
 
+import { DELETIONS_MORE, countDeletedEntries, deletesNoEntryAgain } from './counted-deletes';
 import { PEER_SETTINGS, installsDrawnSnapshot } from './drawn-peer';
 import { installsOnNewPeer } from './extreme-peers';
 import { checkData, checkInstalled, checkRecords, readRecords } from './peer-records';
@@ -60,6 +61,9 @@ export const installReplaces = gradedTest('lab2c', 'install-replaces', {
       testCase("An installation does not depend on the peer's history", () => installsRepeatedly(context, code), {
         onlyWith: CLUSTER_INPUTS,
       }),
+      testCase('Compactions and snapshots do not delete entries that were discarded before', () =>
+        deletesNoEntryAgain(context, code.fresh()),
+      ),
     ];
   },
 });
@@ -124,7 +128,7 @@ async function install(
 
 /** @param onDisk the number of log entries on disk before the installation */
 function expectNoOldHistory(batch: readonly WriteOperation[], onDisk: number): void {
-  const deleted = batch.filter(({ type, cf }) => type === 'delete' && cf === 'raft').length;
+  const deleted = countDeletedEntries(batch);
   check(
     deleted <= onDisk + DELETIONS_MORE,
     PROPERTY,
@@ -133,9 +137,6 @@ function expectNoOldHistory(batch: readonly WriteOperation[], onDisk: number): v
       `Expected no deletions of the entries that were discarded before, found ${quantity(deleted, 'deletion')}.`,
   );
 }
-
-/** The number of extra deletions that are tolerated: a solution may delete a few records that do not exist. */
-const DELETIONS_MORE = 20;
 
 async function expectAfterRestart(
   code: ModuleScope,
