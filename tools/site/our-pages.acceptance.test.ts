@@ -56,6 +56,10 @@ test.each(CATALOGUE.map((test) => [test.id, test.docsAnchor, test.part]))(
   },
 );
 
+test.each(PARTS.map((part) => [part.name, part.page]))('the lesson of %s links to the playground', (part, page) => {
+  expect(readFileSync(join(output, `${page}.html`), 'utf8')).toContain(`href="playground.html#${part}"`);
+});
+
 const ANCHORS = PROPERTIES.flatMap(([, { anchor }]) => (typeof anchor === 'string' ? anchor : Object.values(anchor)));
 
 test.each([...new Set(ANCHORS)])('a property is explained at %s', (place) => {

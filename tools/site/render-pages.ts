@@ -55,7 +55,7 @@ function withPlaygroundLink(body: string, page: string): string {
   if (part === undefined) return body;
   const href = `${PLAYGROUND_PAGE}#${part.name}`;
   const link = `<p><a class="in-browser" href="${href}">Write this part in the browser</a></p>`;
-  return body.replace(/<h2 id="tasks".*\n/, (heading) => `${heading}${link}\n`);
+  return body.replace(/<h2 id="task-1-.*\n/, (heading) => `${heading}${link}\n`);
 }
 
 /**
