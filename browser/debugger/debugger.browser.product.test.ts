@@ -93,17 +93,18 @@ describeInBrowser('the debugger', () => {
     await page.getByText('open', { exact: true }).waitFor();
     await page.keyboard.press('4');
     await page.getByText(/^Branch 1, from [\d.]+ ms$/).waitFor();
+    const download = page.waitForEvent('download');
     await page.keyboard.press('s');
-    await page.getByRole('button', { name: /\.replay\.json$/ }).waitFor();
+    expect((await download).suggestedFilename()).toBe('lab2aa-simulated-elections-debugged.replay.json');
     expect(complaints).toEqual([]);
   });
 
   test('a store crashes, and is down in the picture', async () => {
-    await page.getByRole('button', { name: 'store 3', exact: true }).click();
+    await page.getByRole('button', { name: 'node 3', exact: true }).click();
     await page.keyboard.press('c');
     await page.keyboard.press('1');
     await page.locator('#state-panel .role-down').waitFor();
-    expect(await page.locator('#stage .story-off .story-head').innerText()).toMatch(/^store 3\s+down/);
+    expect(await page.locator('#stage .story-off .story-head').innerText()).toMatch(/^node 3\s+down/);
     expect(complaints).toEqual([]);
   });
 

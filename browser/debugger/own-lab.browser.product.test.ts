@@ -113,9 +113,8 @@ describeInBrowser('the debugger in an own lab', () => {
     }
     await page.keyboard.press('3');
     expect(await page.innerText('#steps-panel')).toMatch(/isolate\s+keeper.*crash\s+keeper/s);
-    await page.keyboard.press('s');
     const download = page.waitForEvent('download');
-    await page.getByRole('button', { name: /\.replay\.json$/ }).click();
+    await page.keyboard.press('s');
     const saved = JSON.parse(readFileSync(await (await download).path(), 'utf8')) as {
       variation: { decisions: DecisionAt[] };
     };

@@ -9,7 +9,7 @@ import type { StackFrame } from '#harness/workers/pool/protocol';
  * Code that does not yield for this long is considered to be in an endless loop. Wall-clock time is good enough,
  * because this thread only reruns code that has already stalled once.
  */
-const SPIN_MS = 2_000;
+export const SPIN_MS = 2_000;
 const PAUSE_CHECK_MS = 100;
 /** The clock is read only once in this many loop iterations. */
 const ROUNDS = 16;
@@ -59,24 +59,35 @@ export function eventCounter(intervalMs: number, sendHeartbeat: () => void): Rec
 }
 
 /**
- * A callback for `withRounds` that reports the stack once if the code neither yields nor reaches another event. A
- * browser thread's stack cannot be inspected from outside, but the thread can send a message while it spins.
+ * Returns a function for each loop iteration, which says for how many milliseconds the code has neither yielded nor
+ * reached another event. To save time, it says 0 in most iterations.
  *
  * @param beats see `eventCounter`
+ */
+export function spinClock(beats: Record<number, number>): () => number {
+  let pausedAt = performance.now();
+  let events = beats[0];
+  let rounds = 0;
+  setInterval(() => (pausedAt = performance.now()), PAUSE_CHECK_MS);
+  return () => {
+    if (++rounds % ROUNDS !== 0) return 0;
+    if (beats[0] !== events) [events, pausedAt] = [beats[0], performance.now()];
+    return performance.now() - pausedAt;
+  };
+}
+
+/**
+ * A callback for `withRounds` that reports the stack of an endless loop once. A browser thread's stack cannot be
+ * inspected from outside, but the thread can send a message while it spins.
  */
 export function spinReporter(
   beats: Record<number, number>,
   report: (stack: readonly StackFrame[]) => void,
 ): () => void {
-  let pausedAt = performance.now();
-  let events = beats[0];
-  let rounds = 0;
+  const spinningMs = spinClock(beats);
   let isReported = false;
-  setInterval(() => (pausedAt = performance.now()), PAUSE_CHECK_MS);
   return () => {
-    if (isReported || ++rounds % ROUNDS !== 0) return;
-    if (beats[0] !== events) [events, pausedAt] = [beats[0], performance.now()];
-    if (performance.now() - pausedAt < SPIN_MS) return;
+    if (isReported || spinningMs() < SPIN_MS) return;
     isReported = true;
     report(readStack(new Error().stack ?? '').slice(1));
   };

@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { courseFor } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import { debuggedRun } from '#cli/debug/debugged-run';
-import { withFailingRun } from '#cli/debug/failing-run';
+import { asInGrade, withFailingRun } from '#cli/debug/failing-run';
 import { renderDebugger } from '#cli/debug/html/page';
 import { openInBrowser } from '#cli/debug/open-in-browser';
 import { loadPrograms } from '#cli/debug/programs';
@@ -74,8 +74,10 @@ export const optionRules: OptionRules<DebugFlags> = {
 /** Writes the debugger page, in which the user chooses the next event of a run. */
 async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitCode> {
   const { solution, output, open } = flags;
-  const run = debuggedRun(await selectRun(part, flags), solution);
-  const file = output ?? join('reports', `debug-${run.testId.replace('/', '-')}-${run.seed}.html`);
+  const selection = await selectRun(part, flags);
+  const selected = debuggedRun(selection, solution);
+  const file = output ?? join('reports', `debug-${selected.testId.replace('/', '-')}-${selected.seed}.html`);
+  const run = flags.stores === undefined ? await asInGrade(selected, selection, solution) : selected;
   showProgress('Building the debugger');
   write(file, renderDebugger({ run, ...(await loadPrograms()) }));
   print(`Wrote ${withSlashes(file)}. Open it in a browser.`);

@@ -1,32 +1,54 @@
-import type { Selection } from '#grader/run/plan/plan';
-import { findSolution } from '#grader/run/plan/solution';
-import { findNext } from '#cli/next/find-next';
+import { findNext, runAlone } from '#cli/next/find-next';
 import { printError } from '#cli/print';
+import type { PlannedTest, Selection } from '#grader/run/plan/plan';
+import { findSolution } from '#grader/run/plan/solution';
+import type { TestResult } from '#grader/run/results';
+
+import type { DebuggedRun } from './messages';
 
 /**
- * Narrows the selection to the failing run that a grade would show first: a user who gives no seed wants to see why the
- * test fails. The results of passing tests are cached.
+ * Narrows the selection to a failing seed: a user who gives no seed wants to see why a test fails. A simulation is
+ * preferred, because a scripted test leaves nothing to decide. The results of passing tests are cached.
  *
  * @returns the same selection if all of its tests pass
  */
 export async function withFailingRun(selection: Selection, solutionName: string): Promise<Selection> {
   const { course, parts, tests, assumed } = selection;
+  const firstFailure = (among: readonly PlannedTest[]): Promise<TestResult | undefined> =>
+    findNext(findSolution(solutionName, course), parts, {
+      course,
+      tests: among,
+      assumed,
+      workers: undefined,
+      grading: ({ name }) => printError(`Looking for a failure in ${name} …`),
+    });
   const shown = tests.filter(({ test }) => test.kind === 'simulated');
-  const failed = await findNext(findSolution(solutionName, course), parts, {
-    course,
-    tests: shown,
-    assumed,
-    workers: undefined,
-    grading: ({ name }) => printError(`Looking for a failure in ${name} …`),
-  });
+  const simulations = shown.filter(({ test }) => test.kind === 'simulated' && test.method === 'simulation');
+  let failed = await firstFailure(simulations);
+  // A simulation needs the whole part, so it may fail only at a stub, while an earlier task has a mistake.
+  const isFound = failed !== undefined && failed.failure!.rule !== 'not implemented';
+  if (!isFound && simulations.length < shown.length) failed = await firstFailure(shown);
   if (failed === undefined) {
     printError(shown.length === 1 ? `${shown[0]!.test.id} passes.` : 'No test fails.');
     return selection;
   }
-  const seed = failed.failure!.seed!;
-  printError(`${failed.id} fails with seed ${seed}: ${failed.failure!.rule}.`);
+  const { id, failure } = failed;
+  const seed = failure!.seed!;
+  printError(`${id} fails with seed ${seed}: ${failure!.rule}.`);
   return {
     ...selection,
-    tests: shown.filter(({ test }) => test.id === failed.id).map((plan) => ({ ...plan, firstSeed: seed, seeds: 1 })),
+    tests: shown.filter(({ test }) => test.id === id).map((plan) => ({ ...plan, firstSeed: seed, seeds: 1 })),
   };
+}
+
+/** If the run fails, replaces it with the one that a grade shows: the shrunk run, with the guess about its cause. */
+export async function asInGrade(run: DebuggedRun, selection: Selection, solutionName: string): Promise<DebuggedRun> {
+  const { course, tests, assumed } = selection;
+  const plan = { ...tests.find(({ test }) => test.id === run.testId)!, seeds: 1 };
+  const { explanation, guess } = await runAlone(plan, {
+    course,
+    solution: findSolution(solutionName, course),
+    assumed,
+  });
+  return explanation === undefined ? run : { ...run, seed: explanation.seed, variation: explanation.variation, guess };
 }

@@ -6,6 +6,7 @@ import type { RunVariation } from '#harness/scenario/context';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
 import type { FailureView } from '#harness/report/failure-view';
 import type { HelpLevel } from '#harness/report/report-data';
+import type { Clue } from '#harness/report/story/clue';
 import type { NodeNames } from '#harness/trace/renamed';
 import type { AnyKind } from '#harness/trace/vocabulary';
 
@@ -18,6 +19,8 @@ export interface DebuggedRun {
   readonly seed: number;
   /** How the run differs from the seed's original run, for example the shrunk run of a replay file. */
   readonly variation: RunVariation;
+  /** The line that probably causes the run's failure. A browser cannot search for it. See `TestRun.guess`. */
+  readonly guess?: Clue | undefined;
   /** The folder of each part. */
   readonly folders: Readonly<Record<string, string>>;
   /** The student's code, also precompiled, and the given code, by path. */
@@ -35,7 +38,12 @@ export interface DebuggedRun {
  * need not remember earlier ones. So the page can go back, try something else, and compare. `question` is the request's
  * number, which the answer repeats. A new request cancels the one that is still running.
  */
-export type ToDebugger = { readonly question: number } & Question;
+export type ToDebugger = ({ readonly question: number } & Question) | Stop;
+
+/** Ends a search early. Its answer then says how far it has come. */
+export interface Stop {
+  readonly kind: 'stop';
+}
 
 export type Question =
   /** Opens a run. This must be the first request. Answer: `opened`. */
@@ -61,8 +69,11 @@ export type Question =
     }
   /** Tells the story of the run with these decisions, which must fail. Answer: `explained`. */
   | { readonly kind: 'explain'; readonly decisions: readonly DecisionAt[] }
-  /** Creates the files that reproduce the run with these decisions. Answer: `saved`. */
-  | { readonly kind: 'save'; readonly decisions: readonly DecisionAt[] };
+  /** Creates a file that reproduces the run with these decisions. Answer: `saved`. */
+  | { readonly kind: 'save'; readonly form: SavedForm; readonly decisions: readonly DecisionAt[] };
+
+/** A file for `typekv grade --replay`, or a test for the student's project. See `End.canBeTest`. */
+export type SavedForm = 'replay' | 'test';
 
 interface Place {
   readonly decisions: readonly DecisionAt[];
@@ -111,6 +122,10 @@ export interface Opened {
   readonly kind: 'opened';
   /** The title of the test. */
   readonly title: string;
+  /** Whether the test decides each event itself. Then the page shows one case of it, and offers no decisions. */
+  readonly isScripted: boolean;
+  /** The first position that the page shows. The events before it belong to other cases. */
+  readonly firstStep: number;
   /** The number of events of the run. */
   readonly steps: number;
   readonly end: End;
@@ -126,6 +141,8 @@ export interface End {
   /** The violated property: `election safety`. Empty if the run passed. */
   readonly property: string;
   readonly message: string;
+  /** Whether the run can be saved as a test, which fails now and which correct code passes. */
+  readonly canBeTest: boolean;
 }
 
 /** The state between two events. */
@@ -137,10 +154,15 @@ export interface Moment {
   readonly at: number;
   /** The hash of all events so far. At the end of the run, it equals the hash that `grade --replay` prints. */
   readonly traceHash: string;
-  /** The other fields use these names, except in ids and decisions. Empty unless the test uses `typekv/lab`. */
+  /** The other fields use these names, except in ids and decisions. They are the names in the run's story. */
   readonly names: NodeNames;
   /** The part of the trace that the page does not have yet. */
   readonly trace: readonly StepEvent[];
+  /**
+   * What the last step did that the trace does not tell: the user's decision, and the faults that began or ended. Empty
+   * in an answer to `until` or `election`.
+   */
+  readonly effects: readonly string[];
   /** What the student's code did in the last step. */
   readonly lines: readonly ActingLine[];
   /** The events that can happen next, earliest first. The first one runs unless the user decides otherwise. */
@@ -154,6 +176,8 @@ export interface Moment {
   readonly links: readonly LinkState[];
   /** The available decisions that affect the whole cluster, such as healing the network. */
   readonly offers: readonly Offer[];
+  /** If the test allows only some faults now, or none: a sentence that says so. */
+  readonly limit?: string | undefined;
   /** How the run has ended. Missing while it is still running. */
   readonly end?: End | undefined;
   /**
@@ -220,6 +244,7 @@ export interface PendingEvent {
 export interface LinkState {
   readonly from: string;
   readonly to: string;
+  /** Whether the link loses all messages, by a decision or by a fault of the test. */
   readonly isCut: boolean;
   readonly offers: readonly Offer[];
 }
@@ -229,6 +254,8 @@ export interface StoreState {
   readonly actor: string;
   readonly condition: 'running' | 'starting' | 'paused' | 'down';
   readonly offers: readonly Offer[];
+  /** The store's cut links in a few words: `cut off`, `cut to 2`. Missing if it has none. */
+  readonly cuts?: string | undefined;
   /** One peer per region. A plain Raft node has a single peer, in region 0. */
   readonly peers: readonly PeerState[];
   readonly disk: readonly DiskRecord[];
@@ -298,12 +325,8 @@ export interface Searched {
   readonly found?: { readonly decisions: readonly DecisionAt[]; readonly step: number; readonly end: End };
 }
 
-export interface Saved {
+export interface Saved extends NamedFile {
   readonly kind: 'saved';
-  /** The replay file for `typekv grade PART --replay FILE`. */
-  readonly replay: NamedFile;
-  /** A test file for the student's project, which fails until the bug is fixed. Missing if the run passes. */
-  readonly test?: NamedFile;
 }
 
 export interface NamedFile {

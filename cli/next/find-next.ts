@@ -15,6 +15,7 @@ import type { PlannedTest } from '#grader/run/plan/plan';
 import { type Solution, foldersFor } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
+import type { TestRun } from '#grader/run/test-run';
 import type { Part } from '#kit/parts';
 
 import { FailureSearch } from './failure-search';
@@ -76,6 +77,15 @@ export async function explainAgain(
   code: GradedCode,
   workers: number | undefined,
 ): Promise<Explanation | undefined> {
+  const run = await runAlone(plan, code, workers);
+  return optional(
+    'story',
+    () => run.explanation && explanationOf({ report: reportData(run, run.explanation, undefined, code) }),
+  );
+}
+
+/** Runs one test, and explains its failure as fully as a grade explains its first one. */
+export async function runAlone(plan: PlannedTest, code: GradedCode, workers?: number): Promise<TestRun> {
   const { course, solution, assumed } = code;
   const folders = foldersFor(solution, [course.suiteOfTest(plan.test.id)!], assumed);
   const pool = makePool(workers);
@@ -83,8 +93,5 @@ export async function explainAgain(
   showInTerminal(`Running ${plan.test.id}`);
   const options = { course, guess: guesser(pool, course), earlierParts };
   const [run] = await runTests(pool, folders, [plan], options).finally(() => pool.close());
-  return optional(
-    'story',
-    () => run!.explanation && explanationOf({ report: reportData(run!, run!.explanation, undefined, code) }),
-  );
+  return run!;
 }

@@ -20,10 +20,10 @@ export function resultFacts(
   help: HelpLevel,
   explanation?: Explanation,
 ): FailureFacts {
-  const { rule, message, cause, stack, clause, eventsShrunk, case: failedCase, testPlace } = failure!;
+  const { rule, message, cause, stack, clause, eventsShrunk, case: failedCase, testPlace, printed } = failure!;
   const known = explanation ?? { clues: clause === undefined ? [] : [clueOf(clause)], isShrunk: eventsShrunk !== null };
   const where = { ...(failedCase !== undefined && { case: failedCase }), ...(testPlace && { testPlace }) };
-  return { ...known, ...where, help, title: name, verdict, property: rule, message, cause, stack };
+  return { ...known, ...where, help, title: name, verdict, property: rule, message, cause, stack, printed };
 }
 
 function clueOf({ text, hint, given = '', values = [], courseRule, ...place }: FailedClause): BrokenClause {

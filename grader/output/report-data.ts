@@ -75,6 +75,7 @@ export function reportData(
     illegalOperations: operations ?? [],
     anomaly,
     history: isScripted && leftOut > 0 ? '' : description,
+    printed: explained.printed,
   } satisfies Omit<FailureReport, 'story' | 'events' | 'actors'>;
   const { story, clues, clauseStep } =
     optional('story', () => explainRun({ ...report, topic, subject: explained.subject, events })) ??

@@ -49,6 +49,7 @@ export function failureView(facts: FailureFacts, options: ViewOptions = {}): Fai
   return {
     ...chooseHeading(facts),
     ...evidence,
+    printed: facts.printed,
     underlined: underlinedPlace(evidence),
     actions: layout.kind === 'symptom first' ? toolActions(facts) : helpActions(facts, { isLong: !isShort }),
   };
@@ -61,6 +62,7 @@ export function reportView(report: FailureReport): ReportView {
   return {
     ...chooseHeading(report),
     ...evidence,
+    printed: report.printed,
     actions: reportActions(report),
     wholeCall: wholeCall(layout),
     wholeMessage: wholeMessage(report, evidence),

@@ -74,6 +74,8 @@ export interface FailureReport extends Pick<Diagnosis, 'cause' | 'stack'> {
   readonly anomaly?: Anomaly | undefined;
   /** The history of the clients, one operation per line. Empty if the scenario records none. */
   readonly history: string;
+  /** The last lines that the solution has printed. */
+  readonly printed?: readonly string[] | undefined;
 }
 
 export type ReportAxis = 'time' | 'step';
@@ -90,6 +92,8 @@ export type ReportEvent<Kind extends AnyKind = AnyKind> = {
     readonly kind: Each;
     readonly data: WithoutBytes<KindData[Each]>;
     readonly isFolded?: true;
+    /** See `Trace.step`. */
+    readonly step?: number;
   };
 }[Kind];
 

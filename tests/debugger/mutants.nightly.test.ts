@@ -8,18 +8,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { openingPosition } from '#browser/debugger/page/opening';
-import { WorkerSession } from '#browser/debugger/worker/session';
+import { sessionOn } from '#browser/debugger/testing/session-on';
 import type { Explained, Opened, StepEvent } from '#cli/debug/messages';
-import { EDITION } from '#grader/catalogue/course';
-import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { testById } from '#grader/catalogue/suites';
 import { injectMutant } from '#grader/mutants/inject-mutant';
 import { findMutants } from '#grader/mutants/mutants';
 import { readReplay } from '#grader/run/plan/replay-file';
-import { loaderFor } from '#grader/worker/run-task';
 import { isHeartbeat } from '#harness/trace/vocabulary';
 import { lengthenStacks } from '#harness/workers/lockdown';
-import { PART_FOLDERS } from '#kit/parts';
 import { runTypekv } from '#tests/cli/testing/run-typekv';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-debugged-'));
@@ -54,14 +49,7 @@ async function failureOf(
 /** The events at the position at which the debugger opens a run. */
 async function openingEvents(solution: string, file: string): Promise<readonly StepEvent[]> {
   const { test, seed, variation } = readReplay(file);
-  const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, join(solution, part)])), EDITION);
-  const session = new WorkerSession({
-    course: EDITION,
-    test: testById(test, EDITION) as SimulatedTest,
-    code,
-    seed,
-    variation,
-  });
+  const session = sessionOn(test, solution, { seed, variation });
   const { steps, decisions, trace } = (await session.open()) as Opened;
   const explained = (await session.answer({ kind: 'explain', decisions })) as Explained;
   const position = openingPosition(explained, { trace, steps });

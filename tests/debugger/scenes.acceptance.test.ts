@@ -10,22 +10,19 @@ import { join } from 'node:path';
 
 import { ByHand } from '#browser/debugger/testing/by-hand';
 import { SCENES } from '#browser/debugger/testing/scenes';
-import { WorkerSession } from '#browser/debugger/worker/session';
+import { sessionOn } from '#browser/debugger/testing/session-on';
 import type { Saved } from '#cli/debug/messages';
 import { EDITION } from '#grader/catalogue/course';
-import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { testById } from '#grader/catalogue/suites';
 import { injectMutant } from '#grader/mutants/inject-mutant';
 import { findMutants } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
-import { loaderFor, onStart, runTask } from '#grader/worker/run-task';
+import { runTask } from '#grader/worker/run-task';
 import type { SeedsResult } from '#grader/worker/task';
 import { combineHashes } from '#harness/trace/hash';
 import { lengthenStacks } from '#harness/workers/lockdown';
-import { PART_FOLDERS } from '#kit/parts';
 import { runTypekv } from '#tests/cli/testing/run-typekv';
 
 const CHOICES_MAX = 25;
@@ -54,10 +51,10 @@ describe.each(SCENES)('$name', ({ name, test: testId, mutant, make }) => {
     await make(byHand);
     const { choices, isFailed } = byHand;
     expect([isFailed, choices <= CHOICES_MAX]).toEqual([false, true]);
-    saved = await byHand.save();
+    saved = await byHand.save('replay');
     await byHand.until({ kind: 'end' });
-    const file = join(folder, saved.replay.name);
-    writeFileSync(file, saved.replay.text);
+    const file = join(folder, saved.name);
+    writeFileSync(file, saved.text);
     const { traceHash } = byHand.session.moment;
     expect(await replayHash(file)).toBe(traceHash);
     // The command treats all scenes alike, so it replays only one.
@@ -74,21 +71,10 @@ describe.each(SCENES)('$name', ({ name, test: testId, mutant, make }) => {
         home,
       ),
     ).toBeUndefined();
-    const code = loaderFor(
-      Object.fromEntries(PART_FOLDERS.map((part) => [part, join(home, 'reference', part)])),
-      EDITION,
-    );
-    const { variation } = JSON.parse(saved.replay.text) as ReplayFile;
-    const session = new WorkerSession({
-      course: EDITION,
-      test: testById(testId, EDITION) as SimulatedTest,
-      code,
-      seed: 1,
-      variation,
-      onStart,
-    });
+    const { variation } = JSON.parse(saved.text) as ReplayFile;
+    const session = sessionOn(testId, join(home, 'reference'), { variation });
     expect(await session.open()).toMatchObject({ end: { verdict: 'violation', property: mutant.property } });
-    const { test } = (await session.answer({ kind: 'save', decisions: variation.decisions! })) as Saved;
-    expect(test!.text).toContain(`It violated: ${mutant.property}.`);
+    const { text } = (await session.answer({ kind: 'save', form: 'test', decisions: variation.decisions! })) as Saved;
+    expect(text).toContain(`It violated: ${mutant.property}.`);
   });
 });

@@ -35,9 +35,15 @@ export class ChoiceBar {
   draw(): void {
     const { session } = this;
     const { chosenEvent: event, chosenStore: store, moment } = session;
-    const content = event !== undefined ? this.event(event) : store !== undefined ? this.store(store) : this.atEnd();
+    const content =
+      event !== undefined
+        ? this.event(event)
+        : store !== undefined && moment.end === undefined
+          ? this.store(store)
+          : this.atEnd();
     const heal = moment.offers.map((offer) => this.offer(offer));
-    this.root.replaceChildren(...content, ...(heal.length === 0 ? [] : [group('', heal)]));
+    const limit = moment.limit === undefined ? [] : [element('span', { class: 'muted' }, moment.limit)];
+    this.root.replaceChildren(...content, ...(heal.length === 0 ? [] : [group('', heal)]), ...limit);
   }
 
   /**
@@ -47,7 +53,7 @@ export class ChoiceBar {
   press(key: string): boolean {
     const { chosenStore } = this.session;
     if (chosenStore !== undefined && key === 'u') this.session.until({ kind: 'actor', actor: chosenStore.actor });
-    else if (chosenStore !== undefined && this.session.actor === 'store' && /^e$/i.test(key))
+    else if (chosenStore !== undefined && this.canElect(chosenStore) && /^e$/i.test(key))
       this.session.elect(chosenStore.actor, key === 'E' ? 'leader' : 'candidate');
     else return this.pressOffer(key);
     return true;
@@ -80,8 +86,20 @@ export class ChoiceBar {
     ];
   }
 
-  private store({ actor, condition, offers, peers }: StoreState): HTMLElement[] {
+  /** Whether the store has a peer that does not lead its region. A leader of an old term only believes that it does. */
+  private canElect({ condition, peers }: StoreState): boolean {
+    const { moment, actor, isScripted } = this.session;
+    if (actor !== 'store' || isScripted || condition !== 'running' || moment.end !== undefined) return false;
+    const all = moment.stores.flatMap((store) => store.peers);
+    return peers.some(({ region, fields: { role, term } }) => {
+      const isDeposed = all.some((other) => other.region === region && Number(other.fields['term']) > Number(term));
+      return role !== undefined && (role !== 'leader' || isDeposed);
+    });
+  }
+
+  private store(store: StoreState): HTMLElement[] {
     const { session } = this;
+    const { actor, condition, offers } = store;
     const until = button('Run until it acts ', {}, () => session.until({ kind: 'actor', actor }));
     until.append(element('kbd', {}, 'u'));
     const elections = (['candidate', 'leader'] as const).map((role) => {
@@ -92,21 +110,12 @@ export class ChoiceBar {
       made.append(element('kbd', {}, role === 'leader' ? 'E' : 'e'));
       return made;
     });
-    const hasRaft =
-      condition === 'running' &&
-      peers.some(({ fields }) => fields['role'] !== undefined && fields['role'] !== 'leader');
     const links = session.moment.links.filter(({ from, to }) => from === actor || to === actor);
+    const linkButtons = links.flatMap((link) => this.link(link, actor));
     return [
       element('span', { class: 'about' }, element('strong', {}, actor), ` is ${condition}`),
-      group('', [until, ...(hasRaft ? elections : []), ...offers.map((offer) => this.offer(offer))]),
-      ...(links.length === 0
-        ? []
-        : [
-            group(
-              'cut',
-              links.flatMap((link) => this.link(link, actor)),
-            ),
-          ]),
+      group('', [until, ...(this.canElect(store) ? elections : []), ...offers.map((offer) => this.offer(offer))]),
+      ...(linkButtons.length === 0 ? [] : [group('cut', linkButtons)]),
     ];
   }
 

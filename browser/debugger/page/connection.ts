@@ -55,6 +55,11 @@ export class WorkerConnection {
     });
   }
 
+  /** Makes the worker answer a running search now. */
+  stop(): void {
+    this.thread.postMessage({ kind: 'stop' });
+  }
+
   private receive({ question, ...answer }: FromDebugger): void {
     if (question !== this.asked || this.settle === undefined) return;
     if (answer.kind === 'working') return this.working(answer.done);

@@ -1,6 +1,6 @@
 /** The entry point of the debugger's page. */
 import { enableTabs } from '#browser/report/controls';
-import { button, byId } from '#browser/report/element';
+import { byId } from '#browser/report/element';
 import { START_ID, WORKER_ID } from '#cli/debug/html/ids';
 import type { DebuggedRun, FromDebugger, NamedFile } from '#cli/debug/messages';
 import { THEME_EVENT } from '#harness/theme/theme';
@@ -8,6 +8,7 @@ import { THEME_EVENT } from '#harness/theme/theme';
 import { ChoiceBar } from './choice-bar';
 import { WorkerConnection, type DebuggerThread } from './connection';
 import { withDescriptions } from './described';
+import { keepingFocus } from './focus';
 import { DebuggerKeyboard } from './keyboard';
 import { type Mark, Marks, storyMarks } from './marks';
 import { openingPosition } from './opening';
@@ -18,7 +19,7 @@ import { statePanel } from './panels/state';
 import { stepPanel } from './panels/steps';
 import { DebuggerPicture } from './picture';
 import { Playback } from './playback';
-import { PageSession } from './session';
+import { type KeptBranches, PageSession } from './session';
 import { StoryView } from './story-view';
 import { Travel } from './travel';
 import type { Recent } from './window';
@@ -37,6 +38,7 @@ class Page {
     new WorkerConnection(startWorker(), () => (byId('place').textContent = 'repeating the run …')),
     {
       changed: () => this.draw(),
+      progressed: () => this.showProgress(),
       say: (message) => this.say(message),
     },
   );
@@ -53,9 +55,8 @@ class Page {
     enableTabs();
     addEventListener(THEME_EVENT, () => this.session.branches.length > 0 && this.draw());
     byId('help').addEventListener('click', () => byId<HTMLDialogElement>('help-text').showModal());
-    byId('save').addEventListener('click', () =>
-      this.session.save(({ replay, test }) => this.offerFiles([replay, ...(test === undefined ? [] : [test])])),
-    );
+    byId('save').addEventListener('click', () => this.session.save('replay', download));
+    byId('save-test').addEventListener('click', () => this.session.save('test', download));
     // Only the visible panel is rendered, so render again when the tab changes.
     for (const tab of document.querySelectorAll('[role="tab"]')) tab.addEventListener('click', () => this.fillPanel());
     new DebuggerKeyboard(this.session, this.bar, this.picture, new Playback(this.session), () => this.allMarks);
@@ -77,6 +78,25 @@ class Page {
       return;
     }
     new ResizeObserver(() => this.draw()).observe(byId('picture'));
+    this.keepBranches(run);
+    this.showProgress();
+  }
+
+  private showProgress(): void {
+    document.querySelector('main')!.ariaBusy = String(this.session.isBusy);
+    this.travel.drawSearch();
+  }
+
+  /** The branches outlast a reload of this tab, also if the page has been written again with other code. */
+  private keepBranches({ testId, seed, variation }: DebuggedRun): void {
+    const key = `typekv-debugger ${JSON.stringify([testId, seed, variation])}`;
+    const storage = tabStorage();
+    const kept = JSON.parse(storage?.getItem(key) ?? 'null') as KeptBranches | null;
+    if (kept !== null && kept.branches.length > 0) {
+      this.story.show(false);
+      this.session.restore(kept);
+    }
+    addEventListener('pagehide', () => storage?.setItem(key, JSON.stringify(this.session.kept)));
   }
 
   private recent: Recent | undefined;
@@ -92,18 +112,21 @@ class Page {
     if (moment === undefined) return;
     if (!this.marks.continuesIn(branch.trace)) this.marks = new Marks();
     this.marks.read(branch.trace);
-    this.showEnd();
-    this.story.draw();
-    this.recent = this.picture.draw();
-    this.bar.draw();
-    this.travel.draw(this.allMarks);
-    this.fillPanel();
+    keepingFocus(() => {
+      this.showEnd();
+      this.story.draw();
+      this.recent = this.picture.draw();
+      this.bar.draw();
+      this.travel.draw(this.allMarks);
+      this.fillPanel();
+    });
   }
 
   /** Shows how the branch ends, if that is known. */
   private showEnd(): void {
     const { end } = this.session.branch;
     const isBad = end !== undefined && end.verdict !== 'pass';
+    byId('save-test').hidden = end?.canBeTest !== true;
     document.querySelector('header')!.classList.toggle('bad', isBad);
     byId('verdict').className = `badge ${end?.verdict ?? 'open'}`;
     const passed = this.isFreeRun ? FREE_RUN_PASSED : TEST_PASSED;
@@ -121,7 +144,7 @@ class Page {
     const { moment } = this.session;
     const open = document.querySelector<HTMLElement>('[role="tabpanel"]:not([hidden])');
     if (moment === undefined || this.recent === undefined || open === null) return;
-    const { stores, before, end, lines } = moment;
+    const { stores, before, end, lines, effects } = moment;
     const content: Readonly<Record<string, () => readonly HTMLElement[]>> = {
       'state-panel': () =>
         statePanel({
@@ -130,6 +153,7 @@ class Page {
           before: withDescriptions(before, this.session.branch.trace, moment.step - 1),
           end,
           lines,
+          effects,
           story: storyMarks(this.session.branch.explained),
           session: this.session,
         }),
@@ -144,17 +168,6 @@ class Page {
     const current = open.querySelector<HTMLElement>('.marks [aria-current="true"]');
     if (current !== null && open.id === 'steps-panel')
       open.scrollTop = current.offsetTop - open.offsetTop - open.clientHeight / 2;
-  }
-
-  private offerFiles(files: readonly NamedFile[]): void {
-    const status = byId('status');
-    this.say('Save ', Infinity);
-    status.append(
-      ...files.map((file) => button(file.name, {}, () => download(file))),
-      ' ',
-      button('Close', {}, () => (status.hidden = true)),
-    );
-    status.querySelector('button')!.focus();
   }
 
   private say(message: string, milliseconds = MESSAGE_MS): void {
@@ -176,6 +189,15 @@ function runFromOpener(): Promise<DebuggedRun> {
     );
     host?.postMessage('debugger', '*');
   });
+}
+
+/** `undefined` if the user has blocked the browser's storage. */
+function tabStorage(): Storage | undefined {
+  try {
+    return sessionStorage;
+  } catch {
+    return undefined;
+  }
 }
 
 function download({ name, text }: NamedFile): void {

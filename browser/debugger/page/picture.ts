@@ -5,6 +5,7 @@ import { actorsOf } from '#harness/report/report-events';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 
 import { familyOf } from './family';
+import { selectOnFocus } from './focus';
 import { drawHistory } from './history';
 import { type Geometry, type Lane, Lanes, type Place, TEST_LANE } from './lanes';
 import type { PageSession } from './session';
@@ -54,7 +55,7 @@ export class DebuggerPicture {
     // A test that only calls functions has no stores to draw.
     this.toggle.disabled = this.session.moment.stores.length === 0;
     const isTimeline = this.wantsTimeline || this.toggle.disabled;
-    const hadFocus = document.activeElement?.matches('.happen, #scene .actor');
+    const hadFocus = document.activeElement?.matches('.happen, .actor');
     this.toggle.ariaPressed = String(isTimeline);
     this.root.hidden = !isTimeline;
     for (const id of ['stores', 'log-tools', 'pending']) byId(id).hidden = isTimeline;
@@ -132,6 +133,7 @@ export class DebuggerPicture {
     const made = button(actor, { class: 'actor', 'aria-current': `${isChosen}` }, () =>
       session.choose({ kind: 'store', id: actor }),
     );
+    selectOnFocus(made, isChosen, () => session.choose({ kind: 'store', id: actor }));
     made.disabled = !session.moment.stores.some((store) => store.actor === actor);
     made.style.top = `${top + 7}px`;
     return made;
@@ -161,6 +163,7 @@ export class DebuggerPicture {
       ),
     );
     const choose = (): void => session.choose({ kind: 'event', id });
+    selectOnFocus(happen, isChosen, choose);
     const more = button('⋯', { class: 'more', 'aria-label': `Other choices: ${text}`, tabindex: '-1' }, choose);
     return element(
       'div',

@@ -41,12 +41,9 @@ test('the last step of a run has its trace and the state before it, also after a
     const last = shown();
     expect([last.step, last.trace.at(-1)]).toEqual([run!.steps, 'violation']);
     session.go(() => run!.steps - 5);
-    session.search(() => undefined);
+    session.search();
     await session.settled;
-    expect([session.branch.name, shown()]).toEqual([
-      expect.stringMatching(/^Found from [\d.]+ ms: one vote per term$/),
-      last,
-    ]);
+    expect([session.branch.name, shown()]).toEqual([expect.stringMatching(/^Branch 1, found from [\d.]+ ms$/), last]);
     session.go(() => run!.steps + 5);
     await session.settled;
     expect(shown()).toEqual(last);

@@ -8,6 +8,7 @@ import type {
   Opened,
   PendingEvent,
   Saved,
+  SavedForm,
   StoreState,
 } from '#cli/debug/messages';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
@@ -29,6 +30,21 @@ const WAITING_MAX = 2;
 
 const SEARCH_RUNS_MAX = 2_000;
 
+export interface SessionView {
+  /** The branch, the position or the selection has changed. */
+  changed(): void;
+  /** A move has begun or ended, or a search has made progress. */
+  progressed(): void;
+  say(message: string): void;
+}
+
+/** What is needed to rebuild the branches, and the position, after the page was reloaded. */
+export interface KeptBranches {
+  readonly branches: readonly Pick<Branch, 'name' | 'from' | 'decisions' | 'steps'>[];
+  readonly current: string;
+  readonly step: number;
+}
+
 /**
  * The user's position in the debugger: a branch, a step and a selection. Every move (a user action that changes the
  * position, such as stepping or injecting a fault) is a request to the worker.
@@ -40,13 +56,19 @@ export class PageSession {
   chosen: Choice | undefined;
   /** See `DebuggedRun`. */
   actor: NonNullable<DebuggedRun['actor']> = 'store';
+  /** See `Opened`. */
+  isScripted = false;
+  firstStep = 0;
+  isSearching = false;
+  /** The progress of the running search, or the result of the last one. */
+  searchStatus = '';
   private readonly moments: Moments;
   private waiting = 0;
   private work: Promise<void> = Promise.resolve();
 
   constructor(
     private readonly connection: WorkerConnection,
-    private readonly view: { changed(): void; say(message: string): void },
+    private readonly view: SessionView,
   ) {
     this.moments = new Moments(connection);
   }
@@ -59,10 +81,28 @@ export class PageSession {
     this.actor = run.actor ?? 'store';
     const opened = await this.connection.ask({ kind: 'open', run });
     const { decisions, end, trace, steps } = opened;
+    [this.isScripted, this.firstStep] = [opened.isScripted, opened.firstStep];
     this.branch = { name: 'The run as it was', decisions, trace, steps, end };
     this.branches = [this.branch];
     await this.explain(this.branch);
-    await this.show(this.branch, begin(opened, this.branch.explained));
+    await this.show(this.branch, Math.max(this.firstStep, begin(opened, this.branch.explained)));
+  }
+
+  get kept(): KeptBranches {
+    const branches = this.branches
+      .slice(1)
+      .map(({ name, from, decisions, steps }) => ({ name, from, decisions, steps }));
+    return { branches, current: this.branch.name, step: this.step };
+  }
+
+  restore({ branches, current, step }: KeptBranches): void {
+    this.move(async () => {
+      for (const branch of branches) await this.show({ ...branch, trace: [], steps: 0, end: undefined }, branch.steps);
+      await this.show(
+        this.branches.find(({ name }) => name === current)!,
+        step,
+      );
+    });
   }
 
   /** Asks for the story of a branch that has failed, unless the branch has it already. */
@@ -104,7 +144,7 @@ export class PageSession {
 
   go(step: () => number): void {
     this.move(async () => {
-      const to = Math.max(0, step());
+      const to = Math.max(this.firstStep, step());
       if (to !== this.step) await this.show(this.branch, to);
     });
   }
@@ -117,8 +157,9 @@ export class PageSession {
   /** Goes forward on this branch until a step has had an effect. */
   forward(): void {
     this.go(() => {
-      const { trace, steps } = this.branch;
-      return trace[firstAfter(trace, this.step)]?.step ?? Math.max(steps, this.step + 1);
+      const { trace, steps, decisions } = this.branch;
+      const recorded = trace[firstAfter(trace, this.step)]?.step ?? Math.max(steps, this.step + 1);
+      return Math.min(recorded, decisions.find(({ step }) => step > this.step)?.step ?? Infinity);
     });
   }
 
@@ -128,10 +169,14 @@ export class PageSession {
 
   /** Carries out the user's decision. If it differs from how the branch continues, a new branch begins. */
   take({ decision, whyNot }: Offer): void {
-    // Refuse an action that is marked as impossible, unless it would happen next anyway. For example, an action of the
-    // test script cannot be run early, but can run when it is due.
-    if (whyNot !== undefined && !same(decision, this.following)) return this.view.say(whyNot);
-    this.move(() => this.decide(decision));
+    if (whyNot !== undefined) return this.view.say(whyNot);
+    const { branch, step } = this;
+    this.move(async () => {
+      // If an earlier move has ended since, the offer would hit another message than the one that the user saw.
+      if (this.branch !== branch || this.step !== step) return;
+      if ('event' in decision) this.chosen = undefined;
+      await this.decide(decision);
+    });
   }
 
   private async decide(decision: Decision): Promise<void> {
@@ -195,34 +240,48 @@ export class PageSession {
     });
   }
 
-  /** Requests the files that reproduce this run, and passes them to `use`. */
-  save(use: (saved: Saved) => void): void {
-    this.move(async () => use(await this.connection.ask({ kind: 'save', decisions: this.branch.decisions })));
+  /** Requests a file that reproduces this branch, and passes it to `use`. */
+  save(form: SavedForm, use: (saved: Saved) => void): void {
+    this.move(async () => use(await this.connection.ask({ kind: 'save', form, decisions: this.branch.decisions })));
   }
 
   /**
    * Searches for a violation by trying different orders of the next events. The shortest path to a violation becomes a
-   * branch.
-   * @param progress called with the number of runs
+   * branch. Any other move stops the search.
    */
-  search(progress: (runs: number) => void): void {
+  search(): void {
     this.move(async () => {
       const { branch, step } = this;
       const known = branch.decisions.filter((one) => one.step <= step);
-      const { runs, states, depth, found } = await this.connection.ask(
-        { kind: 'search', step, decisions: known, maxRuns: SEARCH_RUNS_MAX },
-        progress,
+      const start = `Search from ${milliseconds(this.moment.at)}`;
+      const showStatus = (status: string): void => {
+        this.searchStatus = `${start}: ${status}`;
+        this.view.progressed();
+      };
+      this.isSearching = true;
+      showStatus('starting …');
+      const { runs, states, depth, found } = await this.connection
+        .ask({ kind: 'search', step, decisions: known, maxRuns: SEARCH_RUNS_MAX }, (done) =>
+          showStatus(`${quantity(done, 'run')} …`),
+        )
+        .finally(() => (this.isSearching = false));
+      const tried = `${quantity(runs, 'run')}, ${states} of them different`;
+      if (found === undefined) {
+        const covered = depth === 0 ? '' : ` These include all runs with ${quantity(depth, 'more decision')}.`;
+        return showStatus(`no violation in ${tried}.${covered}`);
+      }
+      const name = `Branch ${this.branches.length}, found from ${milliseconds(this.moment.at)}`;
+      const trace = branch.trace.filter((event) => event.step <= step);
+      await this.show(
+        { name, from: branch.name, decisions: found.decisions, trace, steps: step, end: undefined },
+        found.step,
       );
-      const tried = `tried ${quantity(runs, 'run')}, ${states} of them different`;
-      if (found === undefined)
-        return this.view.say(
-          `No violation was found: ${tried}. All runs with ` +
-            `${depth === 1 ? 'one more decision' : `${depth} more decisions`} are among them.`,
-        );
-      const name = `Found from ${milliseconds(this.moment.at)}: ${found.end.property}`;
-      await this.show({ ...this.fork(found.decisions, step), name }, found.step);
-      this.view.say(`A violation was found: ${tried}. This branch is the shortest way to it.`);
+      showStatus(`“${name}” is the shortest way to a failure (${found.end.property}). It took ${tried}.`);
     });
+  }
+
+  stopSearch(): void {
+    if (this.isSearching) this.connection.stop();
   }
 
   private async show(branch: Branch, step: number): Promise<void> {
@@ -248,7 +307,8 @@ export class PageSession {
     const index = this.branches.findIndex(({ name }) => name === branch.name);
     this.branches = index === -1 ? [...this.branches, branch] : this.branches.with(index, branch);
     [this.branch, this.moment] = [branch, moment];
-    this.chosen = this.nextChoice();
+    // A store stays selected, because several actions on one store often follow each other.
+    if (this.chosenStore === undefined) this.chosen = this.nextChoice();
     this.view.changed();
   }
 
@@ -263,6 +323,10 @@ export class PageSession {
     return first && { kind: 'event', id: first.id };
   }
 
+  get isBusy(): boolean {
+    return this.waiting > 0;
+  }
+
   /** Completes when all queued user actions are done. */
   get settled(): Promise<void> {
     return this.work;
@@ -270,8 +334,10 @@ export class PageSession {
 
   /** Queues a user action. The actions run one at a time, because each starts from the result of the previous one. */
   private move(work: () => Promise<void>): void {
+    this.stopSearch();
     if (this.waiting >= WAITING_MAX) return;
     this.waiting++;
+    this.view.progressed();
     this.work = this.work
       .then(work)
       .then(() => this.explain(this.branch))
@@ -279,7 +345,10 @@ export class PageSession {
         this.view.changed();
         this.view.say(error instanceof Refused ? error.message : String(error));
       })
-      .finally(() => this.waiting--);
+      .finally(() => {
+        this.waiting--;
+        this.view.progressed();
+      });
   }
 }
 

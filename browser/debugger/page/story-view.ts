@@ -23,7 +23,9 @@ export class StoryView {
   }
 
   show(isShown: boolean): void {
+    const hadFocus = this.section.contains(document.activeElement);
     this.section.hidden = !isShown;
+    if (hadFocus && !isShown) byId('back').focus({ preventScroll: true });
   }
 
   draw(): void {

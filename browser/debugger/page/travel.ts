@@ -12,10 +12,15 @@ const COLORS: Readonly<Record<Mark['kind'], string>> = {
   end: 'red',
 };
 
+const SEARCH_TITLE = 'Try all orders of the next events, and show the shortest way to a violation';
+
 /** The controls for moving through time: back, next, and a slider with the notable steps above it. */
 export class Travel {
   private readonly slider = byId<HTMLInputElement>('step');
   private readonly canvas = byId<HTMLCanvasElement>('marks');
+  private readonly search = button('Search', { title: SEARCH_TITLE }, () =>
+    this.session.isSearching ? this.session.stopSearch() : this.session.search(),
+  );
   private isDragged = false;
 
   constructor(private readonly session: PageSession) {
@@ -40,20 +45,20 @@ export class Travel {
       button('the end', { title: 'Continue until a property is violated or the test ends' }, () =>
         session.until({ kind: 'end' }),
       ),
-      button('Search', { title: 'Try all orders of the next events, and show the shortest way to a violation' }, () =>
-        this.search(),
-      ),
+      this.search,
     );
   }
 
-  private search(): void {
-    const place = byId('place');
-    this.session.search((runs) => (place.textContent = `searching: ${runs} runs`));
-    place.textContent = 'searching …';
+  drawSearch(): void {
+    const { isScripted, isSearching, searchStatus } = this.session;
+    this.search.hidden = isScripted;
+    this.search.textContent = isSearching ? 'Stop' : 'Search';
+    byId('searched').textContent = searchStatus;
   }
 
   draw(marks: readonly Mark[]): void {
     const { branch, moment } = this.session;
+    this.slider.min = String(this.session.firstStep);
     this.slider.max = String(branch.steps);
     if (!this.isDragged) this.slider.value = String(moment.step);
     const told = marks.findLast(({ kind, step }) => kind === 'story' && step === moment.step);
@@ -65,6 +70,7 @@ export class Travel {
 
   private drawMarks(marks: readonly Mark[], steps: number): void {
     const { canvas } = this;
+    const { firstStep } = this.session;
     const width = canvas.clientWidth;
     canvas.width = width * devicePixelRatio;
     canvas.height = 10 * devicePixelRatio;
@@ -75,7 +81,7 @@ export class Travel {
       context.fillStyle = style.getPropertyValue(`--${COLORS[kind]}`);
       // Inset the marks, because the centre of the slider's thumb does not reach the ends of the track.
       context.fillRect(
-        8 + (step / Math.max(1, steps)) * (width - 16) - 1,
+        8 + ((step - firstStep) / Math.max(1, steps - firstStep)) * (width - 16) - 1,
         kind === 'answer' ? 5 : 1,
         2,
         kind === 'answer' ? 5 : 9,

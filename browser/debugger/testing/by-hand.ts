@@ -1,5 +1,4 @@
 import type {
-  Answer,
   DebuggedRun,
   ElectedRole,
   FromDebugger,
@@ -7,37 +6,29 @@ import type {
   Offer,
   PendingEvent,
   Saved,
+  SavedForm,
   StepEvent,
   StoreState,
-  ToDebugger,
 } from '#cli/debug/messages';
 import { WorkerConnection, type DebuggerThread } from '#browser/debugger/page/connection';
 import { PageSession } from '#browser/debugger/page/session';
-import { WorkerSession } from '#browser/debugger/worker/session';
-import { EDITION } from '#grader/catalogue/course';
-import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { testById } from '#grader/catalogue/suites';
-import { loaderFor } from '#grader/worker/run-task';
+import type { WorkerSession } from '#browser/debugger/worker/session';
 import type { Decision } from '#harness/simulation/decisions/decision';
+import { withNames } from '#harness/trace/renamed';
 import { assert } from '#kit/assert';
-import { PART_FOLDERS } from '#kit/parts';
+
+import { sessionOn } from './session-on';
 
 /** A fake of the debugger's worker. It answers the page's requests inside the test process. */
-function threadFor(testId: string, solution: string): DebuggerThread {
-  const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, `${solution}/${part}`])), EDITION);
-  const session = new WorkerSession({
-    course: EDITION,
-    test: testById(testId, EDITION) as SimulatedTest,
-    code,
-    seed: 1,
-    variation: {},
-  });
-  const answer = ({ question: _, ...asked }: ToDebugger): Promise<Answer> =>
-    asked.kind === 'open' ? session.open() : session.answer(asked);
+function threadFor(session: WorkerSession): DebuggerThread {
   let receive: (message: FromDebugger) => void = () => undefined;
   return {
-    postMessage: (message) =>
-      void answer(message).then((answered) => receive({ question: message.question, ...answered })),
+    postMessage(message) {
+      session.isInterrupted = () => message.kind === 'stop';
+      if (message.kind === 'stop') return;
+      const answer = message.kind === 'open' ? session.open() : session.answer(message);
+      void answer.then((answered) => receive({ question: message.question, ...answered }));
+    },
     listen: (listener) => void (receive = listener),
   };
 }
@@ -50,8 +41,9 @@ export class ByHand {
   readonly session: PageSession;
 
   private constructor(testId: string, solution: string) {
-    this.session = new PageSession(new WorkerConnection(threadFor(testId, solution)), {
+    this.session = new PageSession(new WorkerConnection(threadFor(sessionOn(testId, solution))), {
       changed: () => undefined,
+      progressed: () => undefined,
       say: (message) => (this.said = message),
     });
   }
@@ -74,7 +66,12 @@ export class ByHand {
   }
 
   store(id: number): StoreState {
-    return this.session.moment.stores.find(({ actor }) => actor === `store ${id}`)!;
+    return this.session.moment.stores.find(({ actor }) => actor === this.nameOf(id))!;
+  }
+
+  /** The name of a store in the page. */
+  nameOf(id: number): string {
+    return withNames(`store ${id}`, this.session.moment.names);
   }
 
   /** The leader with the latest term. */
@@ -103,12 +100,12 @@ export class ByHand {
 
   /** Messages from one store to the other are lost from now on. */
   cut(from: number, to: number): Promise<void> {
-    const link = this.session.moment.links.find((one) => one.from === `store ${from}` && one.to === `store ${to}`)!;
+    const link = this.session.moment.links.find((one) => one.from === this.nameOf(from) && one.to === this.nameOf(to))!;
     return this.take(link.offers[0]!);
   }
 
   elect(id: number, role: ElectedRole = 'leader'): Promise<void> {
-    return this.choose(() => this.session.elect(`store ${id}`, role));
+    return this.choose(() => this.session.elect(this.nameOf(id), role));
   }
 
   until(goal: Goal): Promise<void> {
@@ -119,9 +116,9 @@ export class ByHand {
     return this.take(this.session.moment.offers[0]!);
   }
 
-  async save(): Promise<Saved> {
+  async save(form: SavedForm): Promise<Saved> {
     let saved: Saved | undefined;
-    this.session.save((files) => (saved = files));
+    this.session.save(form, (file) => (saved = file));
     await this.session.settled;
     return saved!;
   }
@@ -136,7 +133,7 @@ export class ByHand {
     return found;
   }
 
-  private take(offer: Offer): Promise<void> {
+  take(offer: Offer): Promise<void> {
     return this.choose(() => this.session.take(offer));
   }
 

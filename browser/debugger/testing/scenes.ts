@@ -35,7 +35,7 @@ export const SCENES: readonly HandMadeScene[] = [
       await byHand.fault(5, 'restart');
       await byHand.elect(5);
       await byHand.lose('store 5 → store 3');
-      for (let i = 0; i < 6; i++) await byHand.until({ kind: 'actor', actor: 'store 5' });
+      for (let i = 0; i < 6; i++) await byHand.until({ kind: 'actor', actor: byHand.nameOf(5) });
       // (d) Store 1 returns, and replaces the old entry.
       await byHand.fault(5, 'isolate');
       await byHand.fault(1, 'rejoin');

@@ -1,4 +1,4 @@
-import { withNames } from '#harness/trace/renamed';
+import { type NodeNames, withNames } from '#harness/trace/renamed';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
 import { actorName } from '#harness/simulation/address';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
@@ -10,12 +10,18 @@ import type { SteppedRun } from './stepped-run';
  * Runs until the end, and says in one line what each decision did: `383.250 ms: store 1 → store 2, append request:
  * entry 4, is lost`.
  */
-export async function describeDecisions(run: SteppedRun, decisions: readonly DecisionAt[]): Promise<readonly string[]> {
+export async function describeDecisions(
+  run: SteppedRun,
+  decisions: readonly DecisionAt[],
+  names: NodeNames,
+): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const decision of decisions) {
     await run.runWhile(() => run.step < decision.step - 1);
     const time = (run.context.simulation.now / MICROSECONDS_PER_MILLISECOND).toFixed(3);
-    lines.push(`${time} ms: ${run.result === undefined ? describe(decision, run) : 'the run has ended before'}`);
+    lines.push(
+      `${time} ms: ${run.result === undefined ? describeDecision(decision, run, names) : 'the run has ended before'}`,
+    );
   }
   await run.runWhile(() => true);
   return lines;
@@ -31,8 +37,8 @@ const STORE_ENDS = {
   rejoin: 'is connected again',
 } as const;
 
-function describe(decision: Decision, run: SteppedRun): string {
-  const { names } = run.context.simulation;
+/** What a decision does if it is made now. */
+export function describeDecision(decision: Decision, run: SteppedRun, names: NodeNames): string {
   const name = (address: number): string => withNames(actorName(address), names);
   if (decision.do === 'heal') return 'all faults end';
   if ('event' in decision) {

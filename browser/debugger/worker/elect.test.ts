@@ -1,29 +1,12 @@
 /** Goal: the user can make a store win an election that it would not win by itself. */
+import { sessionOn } from '#browser/debugger/testing/session-on';
 import type { Moment } from '#cli/debug/messages';
-import { EDITION } from '#grader/catalogue/course';
-import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { testById } from '#grader/catalogue/suites';
-import { PROJECT_ROOT } from '#grader/root';
-import { loaderFor } from '#grader/worker/run-task';
 import { lengthenStacks } from '#harness/workers/lockdown';
-import { PART_FOLDERS } from '#kit/parts';
-
-import { WorkerSession } from './session';
 
 lengthenStacks();
-const code = loaderFor(
-  Object.fromEntries(PART_FOLDERS.map((part) => [part, `${PROJECT_ROOT}/reference/${part}`])),
-  EDITION,
-);
 
 test.each([1, 2, 3])('store %i becomes leader first, and the decisions repeat it', async (store) => {
-  const session = new WorkerSession({
-    course: EDITION,
-    test: testById('lab2b/free-run-3-1', EDITION) as SimulatedTest,
-    code,
-    seed: 1,
-    variation: {},
-  });
+  const session = sessionOn('lab2b/free-run-3-1');
   const asked = { step: 40, decisions: [], knownSteps: 0 } as const;
   const elected = (await session.answer({
     kind: 'election',
@@ -43,13 +26,7 @@ test.each([1, 2, 3])('store %i becomes leader first, and the decisions repeat it
 });
 
 test.each([2, 3])('with PreVote, store %i becomes leader although store 1 leads', async (store) => {
-  const session = new WorkerSession({
-    course: EDITION,
-    test: testById('lab5a/free-run-3-1', EDITION) as SimulatedTest,
-    code,
-    seed: 1,
-    variation: {},
-  });
+  const session = sessionOn('lab5a/free-run-3-1');
   const asked = { step: 300, decisions: [], knownSteps: 0 } as const;
   const elected = (await session.answer({
     kind: 'election',
@@ -61,13 +38,7 @@ test.each([2, 3])('with PreVote, store %i becomes leader although store 1 leads'
 });
 
 test('a store that reaches nobody does not become leader, and the answer says so', async () => {
-  const session = new WorkerSession({
-    course: EDITION,
-    test: testById('lab2b/free-run-3-1', EDITION) as SimulatedTest,
-    code,
-    seed: 1,
-    variation: {},
-  });
+  const session = sessionOn('lab2b/free-run-3-1');
   const question = {
     step: 41,
     decisions: [{ step: 41, do: 'isolate', store: 1 }],

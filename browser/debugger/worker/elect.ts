@@ -5,6 +5,7 @@ import type { Channel } from '#harness/simulation/decisions/decided-events';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import type { TraceEvent } from '#harness/trace/trace';
 
+import { peerStates } from './peer-states';
 import type { SteppedRun } from './stepped-run';
 
 /** The step limit. It is enough for several elections among nine stores. */
@@ -26,8 +27,10 @@ export async function elect(
   known: readonly DecisionAt[],
   election: Election,
 ): Promise<readonly DecisionAt[] | undefined> {
-  const { actor, role, isInterrupted } = election;
+  const { actor, isInterrupted } = election;
   const decisions = [...known];
+  // A store that still believes that it leads must win a later term.
+  const oldTerms = termsOf(actor, run.context);
   for (let steps = 0; steps < STEPS_MAX && run.result === undefined && !isInterrupted(); steps++) {
     const first = run.decided.next();
     const chosen = run.decided.channels().find((channel) => mayHappen(channel, actor, run.context));
@@ -38,7 +41,7 @@ export async function elect(
     run.decide(decisions);
     const next = run.step + 1;
     await run.runWhile(() => run.step < next);
-    if (run.traceOf(run.step).some((event) => isElected(event, actor, role))) return decisions;
+    if (run.traceFrom(run.step).some((event) => isElected(event, election, oldTerms))) return decisions;
   }
   return undefined;
 }
@@ -59,7 +62,16 @@ function refusesElections(actor: string, { nodes }: ScenarioContext): boolean {
   return state.role === 'follower' && state.leader !== 0 && state.electionElapsed < state.config.electionTicks;
 }
 
-function isElected({ actor, kind, data }: TraceEvent, elected: string, role: ElectedRole): boolean {
-  if (actor !== elected || kind !== 'status') return false;
-  return data.role === 'leader' || (role === 'candidate' && data.role === 'candidate');
+/** The terms in which the store is leader now, by region. */
+function termsOf(actor: string, { nodes }: ScenarioContext): ReadonlyMap<number, unknown> {
+  const peers = [...nodes.values()].filter((node) => node.actor === actor).flatMap(peerStates);
+  const leaders = peers.filter(({ fields }) => fields['role'] === 'leader');
+  return new Map(leaders.map(({ region, fields }) => [region, fields['term']]));
+}
+
+function isElected(event: TraceEvent, { actor, role }: Election, oldTerms: ReadonlyMap<number, unknown>): boolean {
+  if (event.actor !== actor || event.kind !== 'status') return false;
+  const { data } = event;
+  if (data.role === 'leader') return oldTerms.get(data.region ?? 0) !== data.term;
+  return role === 'candidate' && data.role === 'candidate';
 }

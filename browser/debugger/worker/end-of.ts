@@ -1,17 +1,30 @@
 import type { End } from '#cli/debug/messages';
-import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { PROJECT_ROOT } from '#grader/root';
-import { mistakeInTest } from '#grader/worker/mistake-in-test';
-import { studentView } from '#grader/worker/student-view';
+import { optionsToFind } from '#grader/catalogue/extra-tests';
+import { type TestedSolution, shownFailure } from '#grader/worker/run-task';
 import type { RunResult } from '#harness/scenario/run-scenario';
-import type { Scenario } from '#harness/scenario/scenario';
+import type { Decision } from '#harness/simulation/decisions/decision';
 
-export type DebuggedTest = Scenario & Pick<SimulatedTest, 'origin' | 'usesLabApi'>;
+import { type DebuggedTest, hasUndeclaredFault } from './allowed-faults';
 
-/** @param solution the folders of the solution; only stack frames in these folders are shown */
-export function endOf(test: DebuggedTest, { failure, ...run }: RunResult, solution: readonly string[] = []): End {
-  if (failure === undefined) return { verdict: 'pass', property: '', message: '' };
-  const mistake = mistakeInTest(test, failure, solution);
-  const { verdict, property, message } = mistake ?? studentView(failure, { root: PROJECT_ROOT, solution, ...run });
-  return { verdict, property, message };
+const DOUBT = 'After your decisions, a correct solution can fail this test, too.';
+
+/** How a run has ended after these decisions. */
+export function endOf(
+  run: RunResult,
+  decisions: readonly Decision[],
+  tested: TestedSolution & { readonly test: DebuggedTest },
+): End {
+  if (run.failure === undefined) return { verdict: 'pass', property: '', message: '', canBeTest: false };
+  const { test, course } = tested;
+  const { verdict, property, message } = shownFailure(run.failure, tested, run);
+  // Decisions can hold back any event, and so prevent progress.
+  const isDoubtful = (property === 'liveness' && decisions.length > 0) || hasUndeclaredFault(test, decisions);
+  // A saved test would not find a graded test that needs an option such as `--course`.
+  const canBeTest = !isDoubtful && verdict !== 'unknown' && optionsToFind(test.id, course)?.length === 0;
+  return { verdict, property, message: withoutColumns(isDoubtful ? `${message}\n${DOUBT}` : message), canBeTest };
+}
+
+/** A browser's stack traces have the lines of the source, but the columns of the compiled code. */
+function withoutColumns(message: string): string {
+  return message.replaceAll(/(\.ts:\d+):\d+/g, '$1');
 }

@@ -1,6 +1,7 @@
-import type { LinkState, Offer, PendingEvent, StoreState } from '#cli/debug/messages';
+import type { LinkState, Moment, Offer, PendingEvent, StoreState } from '#cli/debug/messages';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { actorName, isClient } from '#harness/simulation/address';
+import { type Address, actorName, isClient } from '#harness/simulation/address';
+import type { Decision } from '#harness/simulation/decisions/decision';
 import type { Channel, DecidedEvents } from '#harness/simulation/decisions/decided-events';
 import type { LocalEvent, MessagesInFlight, ScheduledEvent } from '#harness/simulation/event-queue';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
@@ -17,7 +18,6 @@ export function pendingEvents(decided: DecidedEvents): readonly PendingEvent[] {
 }
 
 function testStep({ at }: ScheduledEvent): PendingEvent {
-  const whyNot = 'The test acts when its time has come. It is next now, so click Next.';
   return {
     id: 'test',
     kind: 'test',
@@ -25,7 +25,7 @@ function testStep({ at }: ScheduledEvent): PendingEvent {
     summary: 'the test continues',
     at,
     behind: 0,
-    offers: [{ decision: { do: 'run', event: 'test' }, label: 'Run', whyNot }],
+    offers: [{ decision: { do: 'run', event: 'test' }, label: 'Run' }],
   };
 }
 
@@ -98,28 +98,58 @@ export function storeOffers(
     isPaused
       ? { decision: { do: 'resume', store }, label: 'Resume' }
       : { decision: { do: 'pause', store }, label: 'Pause', ...down },
-    ...(nodes.size === 1
-      ? []
-      : [
-          decisions!.isIsolated(store)
-            ? ({ decision: { do: 'rejoin', store }, label: 'Connect' } as const)
-            : ({ decision: { do: 'isolate', store }, label: 'Cut off' } as const),
-        ]),
+    ...(nodes.size === 1 ? [] : [isolationOffer(store, decisions!.isolated)]),
   ];
 }
 
+function isolationOffer(store: Address, isolated: ReadonlySet<Address>): Offer {
+  if (!isolated.has(store)) return { decision: { do: 'isolate', store }, label: 'Cut off' };
+  // The other stores that were cut off stay so.
+  const except = [...isolated].filter((other) => other !== store);
+  return { decision: { do: 'rejoin', store, ...(except.length > 0 && { except }) }, label: 'Connect' };
+}
+
 /** Both directions of each link between stores. */
-export function linkStates({ nodes, decisions }: ScenarioContext): readonly LinkState[] {
+export function linkStates({ nodes, decisions, active }: ScenarioContext): readonly LinkState[] {
   const ids = [...nodes.keys()].sort((left, right) => left - right);
   return ids.flatMap((from) =>
     ids
       .filter((to) => to !== from)
       .map((to) => {
-        const isCut = decisions!.isCut(from, to);
+        const isCut = active.link(from, to).cut;
+        const ofTest = decisions!.isCut(from, to) ? {} : { whyNot: 'A fault of the test has cut this link.' };
         const offer: Offer = isCut
-          ? { decision: { do: 'connect', from, to }, label: 'Connect' }
+          ? { decision: { do: 'connect', from, to }, label: 'Connect', ...ofTest }
           : { decision: { do: 'cut', from, to }, label: 'Cut' };
         return { from: actorName(from), to: actorName(to), isCut, offers: [offer] };
       }),
   );
+}
+
+/** See `StoreState.cuts`. A link to a store that is cut off is shown only at that store. */
+export function describeCuts(store: Address, { nodes, active }: ScenarioContext): string | undefined {
+  const othersOf = (one: Address): Address[] => [...nodes.keys()].filter((other) => other !== one);
+  const isCut = (from: Address, to: Address): boolean => active.link(from, to).cut;
+  const isCutOff = (one: Address): boolean => othersOf(one).every((other) => isCut(one, other) && isCut(other, one));
+  const unreached = othersOf(store).filter((other) => isCut(store, other));
+  if (unreached.length > 0 && isCutOff(store)) return 'cut off';
+  const named = unreached.filter((other) => !isCutOff(other)).map(actorName);
+  return named.length === 0 ? undefined : `cannot reach ${named.join(', ')}`;
+}
+
+/** Leaves only the offers that the test survives. If it allows no other order, only the next event is listed. */
+export function withOffers<State extends Pick<Moment, 'pending' | 'stores' | 'links' | 'offers'>>(
+  state: State,
+  allowed: ReadonlySet<Decision['do']>,
+): State {
+  const limited = <Owner extends { readonly offers: readonly Offer[] }>(owner: Owner): Owner => ({
+    ...owner,
+    offers: owner.offers.filter(({ decision }) => decision.do === 'run' || allowed.has(decision.do)),
+  });
+  return {
+    ...limited(state),
+    pending: state.pending.slice(0, allowed.has('run') ? undefined : 1).map(limited),
+    stores: state.stores.map(limited),
+    links: state.links.map(limited),
+  };
 }

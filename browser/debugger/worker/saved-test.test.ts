@@ -22,9 +22,9 @@ test('a saved test is a program that says what each decision did, whatever the t
     seed: 3,
     variation: { stores: 3, decisions },
   } as const;
-  const end = { verdict: 'violation', property: 'a */ b', message: '' } as const;
+  const end = { verdict: 'violation', property: 'a */ b', message: '', canBeTest: true } as const;
   const { name, text } = savedTest({ replay, title: "A 'node'", end, did: ['1 ms: put "x\n*/" is lost'] }, EDITION);
-  expect(toJavaScript(name, text)).toContain('run.replay.json');
+  expect(toJavaScript(name, text)).toContain('reports/lab2aa-simulated-elections-saved-test.replay.json');
   expect(text).toContain(`  // 1 ms: put "x * /" is lost\n  { step: 7, do: 'drop', event: 'store 1 → store 2' },`);
   expect(text).toContain('npx jest labs/lab2a/simulated-elections-debugged.test.ts');
 });

@@ -24,14 +24,18 @@ export function savedTest({ replay, title, end, did }: TestedRun, course: Course
   const file = `${name}-debugged.test.ts`;
   const lines = decisions.flatMap((decision, i) => [`  // ${inComment(did[i]!)}`, `  ${literal(decision)},`]);
   const fields = Object.entries(variation).map(([field, value]) => `${field}: ${literal(value)}`);
+  const base = `reports/${part}-${name}-saved-test`;
+  const passes =
+    decisions.length === 0
+      ? "const passes = result?.verdict === 'pass';"
+      : '// Other code has other events, so the same decisions may keep it from making progress.\n' +
+        "  const passes = result?.verdict === 'pass' || result?.failure?.rule === 'liveness';";
   const text = `/**
  * A run of the test ${replay.test} that was found in the debugger. It violated: ${inComment(end.property)}.
  * Save this file in labs/${folder}/, and run it: npx jest labs/${folder}/${file}
  */
-import { execSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 
 /**
  * What happens instead of the earliest event, by the number of the event. Only the decisions that the failure needs.
@@ -45,18 +49,18 @@ const run = {
   variation: { ${[...fields, 'decisions'].join(', ')} },
 };
 
+const REPLAY = ${literal(`${base}.replay.json`)};
+const RESULT = ${literal(`${base}.json`)};
+
 test(${literal(title)}, () => {
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-run-'));
-  const file = join(folder, 'run.replay.json');
-  writeFileSync(file, JSON.stringify(run));
-  try {
-    execSync(\`npx typekv grade ${part} --replay "\${file}" --report "\${folder}" --no-type-check\`, \
-{ encoding: 'utf8', stdio: 'pipe' });
-  } catch (error) {
-    throw new Error((error as { stdout: string }).stdout);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  mkdirSync('reports', { recursive: true });
+  writeFileSync(REPLAY, JSON.stringify(run));
+  rmSync(RESULT, { force: true });
+  const command = \`npx typekv grade ${part} --replay \${REPLAY} --json \${RESULT} --no-type-check\`;
+  const { stdout, stderr } = spawnSync(command, { shell: true, encoding: 'utf8' });
+  const result = existsSync(RESULT) ? JSON.parse(readFileSync(RESULT, 'utf8')).parts[0].tests[0] : undefined;
+  ${passes}
+  if (!passes) throw new Error(stdout + stderr);
 }, 60_000);
 `;
   return { name: file, text };

@@ -8,20 +8,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { sessionOn } from '#browser/debugger/testing/session-on';
 import type { Searched } from '#cli/debug/messages';
-import { EDITION } from '#grader/catalogue/course';
-import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { testById } from '#grader/catalogue/suites';
 import { injectMutant } from '#grader/mutants/inject-mutant';
 import { findMutants } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
-import { loaderFor, onStart } from '#grader/worker/run-task';
 import type { RunVariation } from '#harness/scenario/context';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import { lengthenStacks } from '#harness/workers/lockdown';
-import { PART_FOLDERS } from '#kit/parts';
-
-import { WorkerSession } from './session';
 
 interface Start {
   readonly mutant: string;
@@ -101,15 +95,7 @@ function searchIn(
   { test, seed, variation, step, decisions = [] }: Start,
   maxRuns: number,
 ): Promise<Searched> {
-  const code = loaderFor(Object.fromEntries(PART_FOLDERS.map((part) => [part, join(solution, part)])), EDITION);
-  const session = new WorkerSession({
-    course: EDITION,
-    test: testById(test, EDITION) as SimulatedTest,
-    code,
-    seed,
-    variation,
-    onStart,
-  });
+  const session = sessionOn(test, solution, { seed, variation });
   return session.answer({ kind: 'search', step, decisions, maxRuns }) as Promise<Searched>;
 }
 

@@ -22,6 +22,7 @@ function search(protocol: Partial<Protocol>, maxRuns: number): Promise<Searched>
   const session = new WorkerSession({
     course: EDITION,
     test: SCENARIO,
+    folders: {},
     code: codeOf(protocol),
     seed: SEED,
     variation: NO_FAULTS,

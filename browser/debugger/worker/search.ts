@@ -1,4 +1,4 @@
-import type { Searched } from '#cli/debug/messages';
+import type { End, Searched } from '#cli/debug/messages';
 import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
 import { actorName } from '#harness/simulation/address';
 import { type DecidedEvents, actorOf } from '#harness/simulation/decisions/decided-events';
@@ -6,7 +6,7 @@ import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 import type { RunVariation, ScenarioContext } from '#harness/scenario/context';
 
-import { type DebuggedTest, endOf } from './end-of';
+import type { DebuggedTest } from './allowed-faults';
 import type { SteppedRunOptions } from './stepped-run';
 
 /**
@@ -23,11 +23,10 @@ const LATENESS_MAX = { withDelays: 100_000, without: 3_000 };
 
 const DELAYS: readonly FaultKind[] = ['delay', 'reordering', 'slow store', 'clog'];
 
-export interface SearchOptions extends Pick<SteppedRunOptions, 'code' | 'seed' | 'onStart' | 'decisions'> {
+export interface SearchOptions extends Pick<SteppedRunOptions, 'code' | 'seed' | 'onStart' | 'beats' | 'decisions'> {
   readonly test: DebuggedTest;
   readonly variation: RunVariation;
-  /** The folders of the solution. */
-  readonly solution?: readonly string[];
+  readonly endOf: (run: RunResult, decisions: readonly DecisionAt[]) => End;
   /** The search makes decisions only after this step. */
   readonly step: number;
   readonly maxRuns: number;
@@ -58,14 +57,14 @@ export async function search(options: SearchOptions): Promise<Searched> {
       const { result, ways } = await runOnce(options, candidate);
       progressed(++runs);
       const { failure, traceHash, events } = result;
-      // Ignore stuck runs: unfair decisions can prevent progress even in a correct solution.
-      if (failure !== undefined && failure.verdict !== 'stuck')
+      // Ignore a lack of progress: unfair decisions can prevent progress even in a correct solution.
+      if (failure !== undefined && failure.property !== 'liveness')
         return {
           kind: 'searched',
           runs,
           states: hashes.size + 1,
           depth,
-          found: { decisions: candidate, step: events, end: endOf(options.test, result, options.solution) },
+          found: { decisions: candidate, step: events, end: options.endOf(result, candidate) },
         };
       if (!hashes.has(traceHash)) next.push(...ways);
       hashes.add(traceHash);
@@ -80,7 +79,7 @@ export async function search(options: SearchOptions): Promise<Searched> {
  * `decisions` by one alternative at a later step.
  */
 async function runOnce(
-  { test, code, seed, variation, onStart, step }: SearchOptions,
+  { test, code, seed, variation, onStart, beats, step }: SearchOptions,
   decisions: readonly DecisionAt[],
 ): Promise<{ readonly result: RunResult; readonly ways: readonly (readonly DecisionAt[])[] }> {
   const ways: (readonly DecisionAt[])[] = [];
@@ -89,10 +88,20 @@ async function runOnce(
   const pace = (): undefined => {
     const next = watched.context.simulation.events + 1;
     if (next < first || next > step + WINDOW) return;
-    for (const more of otherDecisions(watched.decided, next, test.faults)) ways.push([...decisions, ...more]);
+    const faults = watched.context.hasHealed ? [] : test.faults;
+    for (const more of otherDecisions(watched.decided, next, faults)) ways.push([...decisions, ...more]);
   };
   const watch = (context: ScenarioContext, decided: DecidedEvents): void => void (watched = { context, decided });
-  const options = { seed, code, onStart, variation: { ...variation, decisions }, keepEvents: false, pace, watch };
+  const options = {
+    seed,
+    code,
+    onStart,
+    beats,
+    variation: { ...variation, decisions },
+    keepEvents: false,
+    pace,
+    watch,
+  };
   return { result: await runScenario(test, options), ways };
 }
 

@@ -9,8 +9,8 @@ import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import { combineHashes } from '#harness/trace/hash';
 import { NotImplemented } from '#kit/errors';
 
+import { allowedIn } from './allowed-faults';
 import { WorkerSession } from './session';
-import { unexpectedFaults } from './unexpected-faults';
 
 const SEED = 3;
 /** Limits the clients to a few operations, because a short run is enough for these tests. */
@@ -20,7 +20,7 @@ const SMALL = {
 const SCENARIO = { ...primaryBackup({}, []), title: 'a replicated register' };
 
 function open(code = codeOf()): WorkerSession {
-  return new WorkerSession({ course: EDITION, test: SCENARIO, code, seed: SEED, variation: SMALL });
+  return new WorkerSession({ course: EDITION, folders: {}, test: SCENARIO, code, seed: SEED, variation: SMALL });
 }
 
 async function show(session: WorkerSession, step: number, decisions: readonly DecisionAt[] = []): Promise<Moment> {
@@ -89,7 +89,7 @@ test('stores crash, restart and pause, links are cut, and everything heals', asy
   const after = await show(session, 60, decisions);
   expect(after.stores.map(({ condition }) => condition)).toEqual(['running', 'running', 'running']);
   expect(after.links.filter(({ isCut }) => isCut)).toEqual([]);
-  expect((await show(session, Infinity, decisions)).end).toEqual({ verdict: 'pass', property: '', message: '' });
+  expect((await show(session, Infinity, decisions)).end).toMatchObject({ verdict: 'pass', message: '' });
 });
 
 test('a store is cut off from all others, and connected again', async () => {
@@ -118,19 +118,17 @@ test('a run continues until a goal is reached, or until a violation', async () =
   );
 });
 
-test('a sentence says when decisions go beyond the faults of a test', () => {
-  const decisions: DecisionAt[] = [
-    { step: 1, do: 'crash', store: 1, unsynced: 'lost' },
-    { step: 2, do: 'run', event: 'store 1 timer' },
-    { step: 3, do: 'cut', from: 1, to: 2 },
-  ];
-  expect(unexpectedFaults(decisions, ['partition'])).toMatch(/^This test expects no crashes\./);
-  expect(unexpectedFaults(decisions, ['partition', 'crash'])).toBeUndefined();
+test('a test offers only the faults that it declares, and none after it has ended its faults', () => {
+  const test = { ...SCENARIO, faults: ['partition', 'slow disk'] } as const;
+  const [during, after] = [false, true].map((hasHealed) => allowedIn(test, { hasHealed }));
+  expect([...during!.decisions]).toEqual(['run', 'heal', 'drop', 'isolate', 'rejoin', 'cut', 'connect']);
+  expect(during!.limit).toBe('This test allows only these faults: lost messages, cut links.');
+  expect([...after!.decisions]).toEqual(['run', 'resume', 'restart']);
 });
 
 test('a test without events is refused: there is nothing to decide', async () => {
   const test = { id: 'calls', title: 'calls', faults: [], run: () => Promise.resolve() };
-  const session = new WorkerSession({ course: EDITION, test, code: codeOf(), seed: 1, variation: {} });
+  const session = new WorkerSession({ course: EDITION, folders: {}, test, code: codeOf(), seed: 1, variation: {} });
   expect(await session.open()).toMatchObject({
     kind: 'refused',
     message: expect.stringContaining('only calls functions'),
@@ -144,7 +142,7 @@ test.each(['lab2ac/free-run-5-1', 'lab2b/everything'])('if %s fails at its start
     faults: [],
     run: () => Promise.reject(new NotImplemented('lab2a: becomeFollower')),
   };
-  const session = new WorkerSession({ course: EDITION, test, code: codeOf(), seed: 1, variation: {} });
+  const session = new WorkerSession({ course: EDITION, folders: {}, test, code: codeOf(), seed: 1, variation: {} });
   const message = 'The run failed before its first event: not implemented yet: lab2a: becomeFollower';
   expect(await session.open()).toEqual({ kind: 'refused', message });
 });

@@ -1,6 +1,7 @@
 import type {
   ActingLine,
   Answer,
+  DebuggedRun,
   End,
   Explained,
   Goal,
@@ -9,46 +10,52 @@ import type {
   Opened,
   Question,
   Refused,
-  Saved,
   Searched,
   StepEvent,
-  StoreState,
 } from '#cli/debug/messages';
 import type { Course } from '#grader/catalogue/course';
-import type { NodeNames } from '#harness/trace/renamed';
 import { optionsToFind } from '#grader/catalogue/extra-tests';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
+import type { ExplainTask } from '#grader/worker/task';
+import { failureView } from '#harness/report/failure-view';
 import { reportEvents } from '#harness/report/report-events';
+import { reportFault } from '#harness/report/report-fault';
+import type { Step } from '#harness/report/story/story';
 import type { CodeSource } from '#harness/simulation/code-source';
-import type { RunVariation } from '#harness/scenario/context';
 import { drawSettings } from '#harness/scenario/settings';
-import type { RunResult } from '#harness/scenario/run-scenario';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
+import type { Fault } from '#harness/simulation/faults/kinds';
 import { combineHashes } from '#harness/trace/hash';
 import { type TraceEvent, ofKind } from '#harness/trace/trace';
-import { describeDecisions } from './describe-decisions';
+
+import { type Allowed, type DebuggedTest, allowedIn, isScripted } from './allowed-faults';
+import { describeDecision, describeDecisions } from './describe-decisions';
 import { elect } from './elect';
-import { type DebuggedTest, endOf } from './end-of';
-import { explain } from './explain';
-import { namedEvent, namedMoment } from './node-names';
-import { linkStates, pendingEvents } from './offers';
+import { endOf } from './end-of';
+import { reportOf } from './explain';
+import { ALL_NODES, type ShownNodes, namedMoment, namedTrace, shownNodes } from './node-names';
+import { linkStates, pendingEvents, withOffers } from './offers';
 import { savedTest } from './saved-test';
 import { search } from './search';
 import { shorten } from './shorten';
 import { SteppedRun, type SteppedRunOptions } from './stepped-run';
 import { storeStates } from './store-states';
-import { unexpectedFaults } from './unexpected-faults';
 
-export interface SessionOptions {
+export interface SessionOptions
+  extends
+    Pick<DebuggedRun, 'seed' | 'variation' | 'folders' | 'guess'>,
+    Pick<ExplainTask, 'extraTests'>,
+    Pick<SteppedRunOptions, 'onStart' | 'beats'> {
   readonly course: Course;
   readonly test: DebuggedTest & { readonly title: string };
+  /** The code in `folders`. */
   readonly code: CodeSource;
-  readonly seed: number;
-  readonly variation: RunVariation;
-  /** The folders of the solution. */
-  readonly solution?: readonly string[];
-  readonly onStart?: SteppedRunOptions['onStart'];
 }
+
+/** What the page shows about the last step, besides its trace. */
+type LastStep = Pick<Moment, 'before' | 'effects'>;
+
+const UNKNOWN_STEP: LastStep = { before: [], effects: [] };
 
 function nothingToDecide(id: string, end: End, course: Course): string {
   // A free run (stores and clients without a test script) is not graded, so the message must not suggest `grade`. If
@@ -68,9 +75,8 @@ function nothingToDecide(id: string, end: End, course: Course): string {
 /** Handles the page's requests about one test, one at a time. */
 export class WorkerSession {
   private run: SteppedRun | undefined;
-  /** The names of the nodes in the last answer. The page uses them in its requests. */
-  private shownNames: NodeNames = new Map();
-  /** Whether a newer request has cancelled the current one. */
+  private nodes: ShownNodes = ALL_NODES;
+  /** Whether a newer request has cancelled the current one, or the user has stopped it. */
   isInterrupted: () => boolean = () => false;
   /**
    * A progress callback, called often while a request is handled. It gets the number of events that were replayed, or
@@ -90,21 +96,24 @@ export class WorkerSession {
     const run = await this.runWith(decisions, 0, 0);
     await run.runWhile(() => this.mayContinue(run));
     if (run.step === 0) return { kind: 'refused', message: nothingToDecide(test.id, this.endOf(run), this.course) };
-    const names = run.context.simulation.names;
+    const kind = { isScripted: isScripted(test) };
+    this.nodes = shownNodes(run.traceFrom(0), kind);
     return {
       kind: 'opened',
       title: test.title,
+      ...kind,
+      firstStep: this.nodes.firstStep,
       steps: run.step,
       end: this.endOf(run),
       decisions,
-      trace: traceAfter(run, 0).map((event) => namedEvent(event, names)),
+      trace: namedTrace(traceAfter(run, 0), this.nodes),
     };
   }
 
   async answer(question: Exclude<Question, { readonly kind: 'open' }>): Promise<Answer> {
     if (question.kind === 'search') return this.search(question);
     if (question.kind === 'explain') return this.explain(question.decisions);
-    if (question.kind === 'save') return this.save(question.decisions);
+    if (question.kind === 'save') return { kind: 'saved', ...(await this.save(question)) };
     if (question.kind === 'election') return this.elect(question);
     return question.kind === 'show' ? this.show(question) : this.until(question);
   }
@@ -115,68 +124,91 @@ export class WorkerSession {
   }
 
   private async search(question: Extract<Question, { readonly kind: 'search' }>): Promise<Searched> {
-    // End the previous run first: two concurrent runs would interfere with each other.
-    await this.run?.abandon();
-    this.run = undefined;
+    await this.endRun();
     return search({
       ...this.options,
       ...question,
+      endOf: (run, decisions) => endOf(run, decisions, this.options),
       progressed: this.working,
       isInterrupted: () => this.isInterrupted(),
     });
   }
 
-  private async explain(decisions: readonly DecisionAt[]): Promise<Explained> {
-    const { test, code, seed, variation, onStart } = this.options;
+  /** Must be called before another run starts: two concurrent runs would interfere with each other. */
+  private async endRun(): Promise<void> {
     await this.run?.abandon();
-    const options = { scenario: test, code, seed, variation, decisions, onStart };
-    const run = (this.run = new SteppedRun({ ...options, untracedSteps: 0, keepEvents: true }));
-    await run.runWhile(() => true);
-    return explain(run, this.endOf(run), { ...this.options, course: this.course });
+    this.run = undefined;
   }
 
-  private async save(decisions: readonly DecisionAt[]): Promise<Saved> {
+  private async explain(decisions: readonly DecisionAt[]): Promise<Explained> {
+    const { test, course, extraTests, folders, seed, variation, beats = [0] } = this.options;
+    await this.endRun();
+    const guess =
+      JSON.stringify(decisions) === JSON.stringify(variation.decisions ?? []) ? this.options.guess : undefined;
+    const failed = { testId: test.id, extraTests, folders, seed, variation: { ...variation, decisions }, guess };
+    const report = await reportOf(failed, course, beats);
+
+    // In the page, a step of the story leads to a position in the run.
+    const steps: Step[] = [];
+    for (const { event, faultIndex, ...step } of report.story.steps) {
+      // The verdict can come long after the last event that matters, so it is no position to go to.
+      let position = event === undefined || event === report.events.length - 1 ? undefined : report.events[event]!.step;
+      if (faultIndex !== undefined) position = await this.stepAt(report.faults[faultIndex]!.fromMicros, decisions);
+      steps.push(position === undefined ? step : { ...step, event: position });
+    }
+    return { kind: 'explained', view: failureView({ ...report, story: { ...report.story, steps } }) };
+  }
+
+  /** The first step at this virtual time, or after it. */
+  private async stepAt(micros: number, decisions: readonly DecisionAt[]): Promise<number> {
+    const run = await this.runWith(decisions, 0, Infinity);
+    await run.runWhile(() => run.context.simulation.now < micros);
+    return run.step;
+  }
+
+  private async save({ form, decisions }: Extract<Question, { readonly kind: 'save' }>): Promise<NamedFile> {
     const { test, seed } = this.options;
     const variation = { steps: {}, settings: drawSettings(test, seed), ...this.options.variation, decisions };
     const replay: ReplayFile = { schema: 1, test: test.id, seed, variation };
-    const saved = {
-      name: `${test.id.replace('/', '-')}-debugged.replay.json`,
-      text: `${JSON.stringify(replay, null, 2)}\n`,
-    };
-    const run = await this.runWith(decisions, 0, Infinity);
-    await run.runWhile(() => true);
-    const end = this.endOf(run);
-    // Generate no test for a passing run: it would not fail on the bug. The test would also not find a graded test
-    // that needs an option such as `--course`.
-    if (end.verdict === 'pass' || optionsToFind(test.id, this.course)?.length !== 0)
-      return { kind: 'saved', replay: saved };
-    return { kind: 'saved', replay: saved, test: await this.saveTest(replay, end, run.result!) };
+    if (form === 'test') return this.saveTest(replay);
+    return { name: `${test.id.replace('/', '-')}-debugged.replay.json`, text: `${JSON.stringify(replay, null, 2)}\n` };
   }
 
   /** Generates the student's test, with only the decisions that the failure needs. */
-  private async saveTest(replay: ReplayFile, end: End, failed: RunResult): Promise<NamedFile> {
-    const { test, code, seed, variation, onStart } = this.options;
-    const decisions = await shorten(test, { code, seed, variation, onStart }, replay.variation.decisions!, failed);
-    const run = await this.runWith(decisions, 0, 0);
-    const did = await describeDecisions(run, decisions);
+  private async saveTest(replay: ReplayFile): Promise<NamedFile> {
+    const { test, code, seed, variation, onStart, beats } = this.options;
+    const failed = await this.runWith(replay.variation.decisions!, 0, Infinity);
+    await failed.runWhile(() => true);
+    const decisions = await shorten(test, { code, seed, variation, onStart, beats }, failed.happened, failed.result!);
+    const did = await describeDecisions(await this.runWith(decisions, 0, 0), decisions, this.nodes.names);
     const shortened = { ...replay, variation: { ...replay.variation, decisions } };
-    return savedTest({ replay: shortened, title: test.title, end, did }, this.course);
+    return savedTest({ replay: shortened, title: test.title, end: this.endOf(failed), did }, this.course);
   }
 
   private async show(question: Extract<Question, { readonly kind: 'show' }>): Promise<Moment> {
     const { step, decisions, knownSteps } = question;
     const run = await this.runWith(decisions, step, knownSteps);
-    let before: readonly StoreState[] = [];
-    if (run.step < step) {
-      await run.runWhile(() => run.step < step - 1 && this.mayContinue(run));
-      // The run ended before the requested step. Show its last step instead, with the state before it.
-      if (run.result !== undefined) return this.show({ ...question, step: run.step });
-      before = storeStates(run.context);
-      run.look(true);
-      await run.runWhile(() => run.step < step);
-      run.look(false);
-    }
-    return this.moment(run, before, knownSteps);
+    if (run.step >= step) return this.moment(run, UNKNOWN_STEP, knownSteps);
+    await run.runWhile(() => run.step < step - 1 && this.mayContinue(run));
+    // The run ended before the requested step. Show its last step instead, with the state before it.
+    if (run.result !== undefined) return this.show({ ...question, step: run.step });
+
+    const { names } = this.shownIn(run);
+    const before = storeStates(run.context);
+    const faultsBefore = run.context.active.all();
+    const decision = decisions.find((one) => one.step === step);
+    const decided = decision && `You have decided: ${describeDecision(decision, run, names)}.`;
+    run.look(true);
+    await run.runWhile(() => run.step < step);
+    run.look(false);
+    const faults = run.context.active.all();
+    const changed = (what: string, some: readonly Fault[], others: readonly Fault[]): string[] =>
+      some.filter((fault) => !others.includes(fault)).map((fault) => `${what}: ${reportFault(fault, names).label}.`);
+    const effects =
+      decided === undefined
+        ? [...changed('A fault ends', faultsBefore, faults), ...changed('A fault begins', faults, faultsBefore)]
+        : [decided];
+    return this.moment(run, { before, effects }, knownSteps);
   }
 
   private async until({
@@ -186,16 +218,16 @@ export class WorkerSession {
     goal,
   }: Extract<Question, { readonly kind: 'until' }>): Promise<Moment> {
     const run = await this.runWith(decisions, step, Math.min(step, knownSteps));
-    const sought = goal.kind === 'actor' ? { ...goal, actor: this.simulatedName(goal.actor) } : goal;
+    const sought = goal.kind === 'actor' ? { ...goal, actor: this.simulatedName(goal.actor, run) } : goal;
     let requests: readonly string[] = [];
     await run.runWhile(() => {
       const before = requests;
       if (goal.kind === 'request' && run.step >= step) requests = requestsIn(run);
       if (run.step <= step) return true;
-      const isReached = requests.some((name) => !before.includes(name)) || hasHappened(sought, run.traceOf(run.step));
+      const isReached = requests.some((name) => !before.includes(name)) || hasHappened(sought, run.traceFrom(run.step));
       return !isReached && this.mayContinue(run);
     });
-    return this.moment(run, [], knownSteps);
+    return this.moment(run, UNKNOWN_STEP, knownSteps);
   }
 
   private async elect(question: Extract<Question, { readonly kind: 'election' }>): Promise<Moment | Refused> {
@@ -204,7 +236,7 @@ export class WorkerSession {
     const run = await this.runWith(known, step + 1, Math.min(step, knownSteps));
     await run.runWhile(() => run.step < step);
     const decisions = await elect(run, known, {
-      actor: this.simulatedName(actor),
+      actor: this.simulatedName(actor, run),
       role,
       isInterrupted: () => this.isInterrupted(),
     });
@@ -213,7 +245,7 @@ export class WorkerSession {
         kind: 'refused',
         message: `${actor} does not become ${role}. Its log may be behind, or it reaches no majority.`,
       };
-    return { ...this.moment(run, [], knownSteps), decisions };
+    return { ...this.moment(run, UNKNOWN_STEP, knownSteps), decisions };
   }
 
   /**
@@ -221,7 +253,7 @@ export class WorkerSession {
    * @param knownSteps the number of initial steps whose trace the page does not need
    */
   private async runWith(decisions: readonly DecisionAt[], step: number, knownSteps: number): Promise<SteppedRun> {
-    const { test, code, seed, variation, onStart } = this.options;
+    const { test, code, seed, variation, onStart, beats } = this.options;
     const { run } = this;
     // Only a run that is traced from its start records the descriptions of a lab's nodes.
     const untracedSteps = test.usesLabApi === true ? 0 : knownSteps;
@@ -232,44 +264,53 @@ export class WorkerSession {
       return run;
     }
     await run?.abandon();
-    this.run = new SteppedRun({ scenario: test, code, seed, variation, decisions, untracedSteps, onStart });
+    this.run = new SteppedRun({ scenario: test, code, seed, variation, decisions, untracedSteps, onStart, beats });
     await this.run.runWhile(() => false);
     return this.run;
   }
 
-  private simulatedName(shown: string): string {
-    return [...this.shownNames].find(([, name]) => name === shown)?.[0] ?? shown;
+  /** In another branch, a test with `typekv/lab` may create further nodes. */
+  private shownIn({ context }: SteppedRun): ShownNodes {
+    return { ...this.nodes, names: new Map([...context.simulation.names, ...this.nodes.names]) };
   }
 
-  /** How the run ended. If it failed after faults that the test does not expect, the message says so. */
+  private simulatedName(shown: string, run: SteppedRun): string {
+    return [...this.shownIn(run).names].find(([, name]) => name === shown)?.[0] ?? shown;
+  }
+
   private endOf(run: SteppedRun): End {
-    const { test, solution } = this.options;
-    const end = endOf(test, run.result!, solution);
-    const doubt = end.verdict === 'pass' ? undefined : unexpectedFaults(run.happened, test.faults);
-    return doubt === undefined ? end : { ...end, message: `${end.message}\n${doubt}` };
+    return endOf(run.result!, run.happened, this.options);
   }
 
-  private moment(run: SteppedRun, before: readonly StoreState[], knownSteps: number): Moment {
+  private moment(run: SteppedRun, lastStep: LastStep, knownSteps: number): Moment {
     const { context, decided, result, step } = run;
     const { simulation } = context;
-    this.shownNames = run.context.simulation.names;
-    return namedMoment({
-      kind: 'moment',
-      names: this.shownNames,
-      step,
-      at: simulation.now,
-      traceHash: combineHashes([simulation.trace.digest()]),
-      trace: traceAfter(run, knownSteps),
-      lines: linesOf(run.traceOf(step)),
+    const { decisions, limit } = result === undefined ? allowedIn(this.options.test, context) : ENDED;
+    const state = {
       pending: result === undefined ? pendingEvents(decided) : [],
       stores: storeStates(context),
-      before,
       links: linkStates(context),
-      offers: result === undefined ? [{ decision: { do: 'heal' }, label: 'Heal everything' }] : [],
-      end: result && this.endOf(run),
-    });
+      offers: [{ decision: { do: 'heal' }, label: 'Heal everything' }] as const,
+    };
+    return namedMoment(
+      {
+        kind: 'moment',
+        step,
+        at: simulation.now,
+        traceHash: combineHashes([simulation.trace.digest()]),
+        trace: traceAfter(run, knownSteps),
+        lines: linesOf(run.traceFrom(step)),
+        ...lastStep,
+        ...withOffers(state, decisions),
+        limit,
+        end: result && this.endOf(run),
+      },
+      this.shownIn(run),
+    );
   }
 }
+
+const ENDED: Allowed = { decisions: new Set() };
 
 /** The clients that can send their next request. */
 function requestsIn({ decided }: SteppedRun): readonly string[] {
@@ -290,11 +331,8 @@ function linesOf(events: readonly TraceEvent[]): readonly ActingLine[] {
 }
 
 function traceAfter(run: SteppedRun, knownSteps: number): readonly StepEvent[] {
-  const trace: StepEvent[] = [];
   // Step 0 holds what was traced before the first event. Send it only if the page has not received any steps yet.
-  for (let step = knownSteps === 0 ? 0 : knownSteps + 1; step <= run.step; step++)
-    for (const event of reportEvents(run.traceOf(step))) trace.push({ ...event, step });
-  return trace;
+  return reportEvents(run.traceFrom(knownSteps === 0 ? 0 : knownSteps + 1)) as StepEvent[];
 }
 
 /**

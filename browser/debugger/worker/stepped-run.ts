@@ -6,14 +6,12 @@ import type { DecidedEvents } from '#harness/simulation/decisions/decided-events
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import type { TraceEvent } from '#harness/trace/trace';
 
-export interface SteppedRunOptions extends Pick<RunOptions, 'seed' | 'variation' | 'onStart'> {
+export interface SteppedRunOptions extends Pick<RunOptions, 'seed' | 'variation' | 'onStart' | 'beats'> {
   readonly scenario: Scenario;
   readonly code: CodeSource;
   readonly decisions: readonly DecisionAt[];
   /** The number of initial steps whose trace is not recorded. Recording costs more than the run itself. */
   readonly untracedSteps: number;
-  /** Whether the trace has all details that a report has. Default: false. */
-  readonly keepEvents?: boolean;
 }
 
 /**
@@ -27,8 +25,6 @@ export class SteppedRun {
   result: RunResult | undefined;
   private readonly ended: Promise<void>;
   private decisions: readonly DecisionAt[];
-  /** For each step number, the length of the trace at the end of that step. */
-  private readonly traced: number[] = [];
   private mayRun: () => boolean = () => false;
   private continueRun: () => void = () => undefined;
   private waits: () => void = () => undefined;
@@ -36,13 +32,13 @@ export class SteppedRun {
   readonly untracedSteps: number;
 
   constructor(options: SteppedRunOptions) {
-    const { scenario, decisions, variation, untracedSteps, keepEvents = false, ...others } = options;
+    const { scenario, decisions, variation, untracedSteps, ...others } = options;
     this.untracedSteps = untracedSteps;
     this.decisions = decisions;
     this.ended = runScenario(scenario, {
       ...others,
       variation: { ...variation, decisions },
-      keepEvents,
+      keepEvents: false,
       watch: (context, decided) => {
         this.context = context;
         this.decided = decided;
@@ -52,7 +48,6 @@ export class SteppedRun {
       afterEvent: () => this.isAbandoned,
     }).then((result) => {
       this.result = result;
-      this.noteTrace();
       this.waits();
     });
   }
@@ -89,7 +84,6 @@ export class SteppedRun {
   }
 
   private pace(): Promise<void> | undefined {
-    this.noteTrace();
     if (this.step === this.untracedSteps) this.context.simulation.trace.keepFromNow();
     if (this.mayRun()) return undefined;
     return new Promise((resolve) => {
@@ -98,16 +92,10 @@ export class SteppedRun {
     });
   }
 
-  private noteTrace(): void {
-    this.traced[this.step] = this.context.simulation.trace.events().length;
-  }
-
-  /**
-   * The events that step number `step` has added to the trace. For step 0, returns what was traced before the first
-   * step.
-   */
-  traceOf(step: number): readonly TraceEvent[] {
-    return this.context.simulation.trace.events().slice(step === 0 ? 0 : this.traced[step - 1], this.traced[step]);
+  /** The events of the trace from step number `step` on. Step 0 has what was traced before the first event. */
+  traceFrom(step: number): readonly TraceEvent[] {
+    const events = this.context.simulation.trace.events();
+    return events.slice(events.findLastIndex((event) => event.step! < step) + 1);
   }
 
   /** The decisions for the steps that have already run. */

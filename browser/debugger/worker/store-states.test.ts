@@ -1,32 +1,16 @@
 /** Goal: the debugger shows what stores have in memory and on their disks, also while they are down. */
+import { sessionOn } from '#browser/debugger/testing/session-on';
 import type { Moment } from '#cli/debug/messages';
-import { EDITION } from '#grader/catalogue/course';
-import { testById } from '#grader/catalogue/suites';
-import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { PROJECT_ROOT } from '#grader/root';
-import { loaderFor } from '#grader/worker/run-task';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { lengthenStacks } from '#harness/workers/lockdown';
-import { PART_FOLDERS } from '#kit/parts';
 
 import { storeOffers } from './offers';
-import { WorkerSession } from './session';
 
 lengthenStacks();
-const code = loaderFor(
-  Object.fromEntries(PART_FOLDERS.map((part) => [part, `${PROJECT_ROOT}/reference/${part}`])),
-  EDITION,
-);
 
 async function show(id: string, step: number, decisions: readonly DecisionAt[] = []): Promise<Moment> {
-  const session = new WorkerSession({
-    course: EDITION,
-    test: testById(id, EDITION) as SimulatedTest,
-    code,
-    seed: 1,
-    variation: {},
-  });
+  const session = sessionOn(id);
   return (await session.answer({ kind: 'show', step, decisions, knownSteps: 0 })) as Moment;
 }
 

@@ -3,7 +3,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 
 import { diskRecords } from './disk-records';
 import { keyStates } from './key-states';
-import { conditionOf, storeOffers } from './offers';
+import { conditionOf, describeCuts, storeOffers } from './offers';
 import { onlyInMemory } from './only-in-memory';
 import { peerStates } from './peer-states';
 
@@ -13,6 +13,7 @@ export function storeStates(context: ScenarioContext): readonly StoreState[] {
     actor: node.actor,
     condition: conditionOf(node),
     offers: storeOffers(node, context),
+    cuts: describeCuts(node.id, context),
     peers: peerStates(node),
     disk: diskRecords(node.disk, context.simulation.printers),
     onlyInMemory: onlyInMemory(node),

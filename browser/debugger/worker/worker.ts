@@ -1,4 +1,6 @@
 /** The entry point of the debugger's worker, which runs the simulation and the student's code. */
+import { dirname } from 'node:path';
+
 import { Course } from '#grader/catalogue/course';
 import { describeThrown } from '#harness/simulation/failure-from';
 import type { Answer, DebuggedRun, FromDebugger, Question, ToDebugger } from '#cli/debug/messages';
@@ -7,9 +9,10 @@ import { prepareWorker } from '#browser/worker/prepare-worker';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
 import { loaderFor, onStart } from '#grader/worker/run-task';
-import { withHelpers } from '#harness/workers/loader/helper-files';
+import { isBelow } from '#server/system/paths';
 
 import { WorkerSession } from './session';
+import { stopLoops } from './stop-loops';
 
 const post = (message: FromDebugger): void => postMessage(message);
 const listen = addEventListener;
@@ -19,10 +22,14 @@ const PROGRESS_MS = 250;
 let session: WorkerSession;
 /** The number of the latest request. All earlier requests are cancelled. */
 let latest = 0;
+let isStopped = false;
 let answered = Promise.resolve();
 
 prepareWorker();
-listen('message', ({ data: { question, ...asked } }: MessageEvent<ToDebugger>) => {
+listen('message', ({ data }: MessageEvent<ToDebugger>) => {
+  isStopped = data.kind === 'stop';
+  if (data.kind === 'stop') return;
+  const { question, ...asked } = data;
   latest = question;
   answered = answered.then(() => answerOne(question, asked as Question));
 });
@@ -39,7 +46,7 @@ async function answerOne(question: number, asked: Question): Promise<void> {
 
 function answer(question: number, asked: Question): Promise<Answer> {
   if (asked.kind === 'open') session = sessionFor(asked.run);
-  else session.isInterrupted = () => question !== latest;
+  else session.isInterrupted = () => question !== latest || isStopped;
   let told = performance.now();
   session.working = (done) => {
     if (performance.now() < told + PROGRESS_MS) return;
@@ -49,10 +56,12 @@ function answer(question: number, asked: Question): Promise<Answer> {
   return asked.kind === 'open' ? session.open() : session.answer(asked);
 }
 
-function sessionFor({ testId, seed, variation, folders, files, extraTests, help }: DebuggedRun): WorkerSession {
+function sessionFor({ testId, files, extraTests, help, ...run }: DebuggedRun): WorkerSession {
   writeFiles(files);
+  const beats = [0];
+  stopLoops(beats, (file) => isBelow(dirname(Object.values(run.folders)[0]!), file));
   const course = new Course({ files: extraTests?.files, findOptions: extraTests?.options, help });
   const test = testById(testId, course) as SimulatedTest;
-  const solution = withHelpers(Object.values(folders));
-  return new WorkerSession({ course, test, code: loaderFor(folders, course), seed, variation, solution, onStart });
+  const code = loaderFor(run.folders, course);
+  return new WorkerSession({ ...run, course, test, code, extraTests: extraTests?.files, onStart, beats });
 }

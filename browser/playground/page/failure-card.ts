@@ -76,14 +76,7 @@ function explanation(
   if (verdict === 'crash') evidence.reverse();
   if (view.isShrunk) evidence.push(element('p', {}, 'These values come from a shrunk run.'));
 
-  return [...notices, ...evidence, ...printedLines(failure!.printed ?? [])];
-}
-
-/** The last lines that the solution has printed in the failing run. */
-function printedLines(lines: readonly string[]): HTMLElement[] {
-  if (lines.length === 0) return [];
-  const text = lines.map((line) => visibleText(line)).join('\n');
-  return [element('p', {}, element('strong', {}, 'Printed')), element('pre', { class: 'message printed' }, text)];
+  return [...notices, ...evidence];
 }
 
 /** The buttons that open the failing run. */

@@ -48,6 +48,8 @@ ${hasRaft ? ELECTION_KEYS : ''}
 /** The buttons in the top bar. */
 export const TOOLS = `<button type="button" id="to-story" hidden>Story</button>
 <button type="button" id="save" title="s">Save this run</button>
+<button type="button" id="save-test" title="A jest test that fails until you correct this mistake" hidden>\
+Save as a test</button>
 <button type="button" id="help" title="?">Help</button>`;
 
 /** The static HTML of the debugger page. The page's script fills it in. */
@@ -73,7 +75,8 @@ Go through its events, look at the state of each ${subject.node}, and decide wha
   <output id="place" for="step"></output>
   <span id="until" role="group" aria-label="Continue until"></span>
 </nav>
-<main>
+<p id="searched" role="status"></p>
+<main aria-busy="true">
   <section id="picture" aria-label="The run">
     <div id="views">
       <span id="log-tools"><select id="region" aria-label="Region" hidden></select>

@@ -32,7 +32,7 @@ header pre { max-height: 30vh; margin: 6px 0 0; overflow: auto; white-space: pre
   padding: 14px var(--gutter) 24px; }
 #story > p { color: var(--soft); }
 #to-run { margin-right: 8px; padding: 6px 16px; }
-#story:not([hidden]) ~ :is(#travel, main, #choice), body:has(#story:not([hidden])) #to-story { display: none; }
+#story:not([hidden]) ~ :is(#travel, #searched, main, #choice), body:has(#story:not([hidden])) #to-story { display: none; }
 
 #travel { display: flex; gap: 6px; align-items: center; padding: 6px 20px; border-bottom: 1px solid var(--line); }
 .slider { position: relative; flex: 1; min-width: 120px; }
@@ -42,6 +42,7 @@ header pre { max-height: 30vh; margin: 6px 0 0; overflow: auto; white-space: pre
 #place { min-width: 130px; color: var(--soft); font-variant-numeric: tabular-nums; text-align: center; }
 #until { display: flex; gap: 5px; align-items: center; color: var(--soft); font-size: 12.5px; }
 #until button { color: var(--ink); }
+#searched:not(:empty) { padding: 4px 20px; border-bottom: 1px solid var(--line); background: var(--blue-soft); }
 
 /* The bar at the bottom may become higher without moving the picture. */
 main { display: flex; flex: 1; min-height: 0; margin-bottom: 48px; }
@@ -194,7 +195,7 @@ dialog h2 { margin-bottom: 6px; font-size: 17px; }
 
 @media (max-width: 900px) {
   html, body { height: auto; }
-  .top { gap: 4px; }
+  .top { flex-wrap: wrap; gap: 4px; }
   .top button { padding-inline: 6px; font-size: 13px; }
   #travel { flex-wrap: wrap; padding: 6px 12px; }
   #travel .slider { order: 2; flex-basis: 60%; }

@@ -119,7 +119,7 @@ const DECISION_FIELDS: Readonly<Record<Decision['do'], Readonly<Record<string, (
   pause: { store: isCount },
   resume: { store: isCount },
   isolate: { store: isCount },
-  rejoin: { store: isCount },
+  rejoin: { store: isCount, except: (value = []) => Array.isArray(value) && value.every(isCount) },
   cut: { from: isCount, to: isCount },
   connect: { from: isCount, to: isCount },
   heal: {},

@@ -1,12 +1,22 @@
 import type { Evidence, Pointer } from '#harness/report/failure-view';
-import { renderCandidates, renderClue, renderDifference, renderSuspect } from '#harness/report/story/html/render-clue';
+import {
+  renderCandidates,
+  renderClue,
+  renderDifference,
+  renderPrinted,
+  renderSuspect,
+} from '#harness/report/story/html/render-clue';
 import { renderStory } from '#harness/report/story/html/render-story';
 
 /** The story of a failure, with its clause and its marked line. A page has room for all steps. */
 export function renderView(view: Evidence): string {
-  const { symptom, clause, withheld = [] } = view;
+  const { symptom, clause, withheld = [], printed = [] } = view;
   const comparison = clause === undefined ? symptom.story?.comparison : undefined;
-  const cards = [...(comparison === undefined ? [] : [renderDifference(comparison)]), ...renderPointer(view)];
+  const cards = [
+    ...(comparison === undefined ? [] : [renderDifference(comparison)]),
+    ...renderPointer(view),
+    ...(printed.length === 0 ? [] : [renderPrinted(printed)]),
+  ];
   return renderStory(symptom.story, cards) + withheld.map(renderClosed).join('');
 }
 

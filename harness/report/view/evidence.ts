@@ -20,6 +20,8 @@ export interface Evidence extends Pointer {
   readonly stack: NonNullable<Diagnosis['stack']>;
   /** What the reader gets only by asking, in this order, and before the hints. Missing with full help. */
   readonly withheld?: readonly Pointer[] | undefined;
+  /** The last lines that the solution has printed. */
+  readonly printed?: readonly string[] | undefined;
 }
 
 /** The ways to show a failure. */

@@ -9,6 +9,7 @@ export interface FailureFacts
   extends
     Pick<FailureReport, 'title' | 'verdict' | 'property' | 'message'>,
     Partial<Pick<FailureReport, Optional | 'hint' | 'hintCommands' | 'debug' | 'docs' | 'case' | 'testPlace'>>,
+    Pick<FailureReport, 'printed'>,
     Pick<Diagnosis, 'cause' | 'stack'> {
   /** Missing if the failure is shown without commands. */
   readonly repeat?: Repeat;

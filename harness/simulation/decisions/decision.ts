@@ -18,8 +18,10 @@ export type Decision =
   | { readonly do: 'restart' | 'pause' | 'resume'; readonly store: Address }
   /** Cuts or reconnects the link from `from` to `to`. A cut link drops all messages, including those in flight. */
   | { readonly do: 'cut' | 'connect'; readonly from: Address; readonly to: Address }
-  /** Cuts or reconnects all links between the store and the other nodes. Clients can still reach the store. */
-  | { readonly do: 'isolate' | 'rejoin'; readonly store: Address }
+  /** Cuts all links between the store and the other nodes. Clients can still reach the store. */
+  | { readonly do: 'isolate'; readonly store: Address }
+  /** Reconnects these links, but not those to the nodes in `except`. */
+  | { readonly do: 'rejoin'; readonly store: Address; readonly except?: readonly Address[] }
   /** Ends all faults: reconnects all links and restarts all stores. */
   | { readonly do: 'heal' };
 

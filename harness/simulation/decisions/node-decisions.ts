@@ -20,17 +20,15 @@ export interface DecisionEnvironment {
 export class NodeDecisions implements DecisionEffects {
   /** For each link that is cut, the function that reconnects it. */
   private readonly cuts = new Map<string, () => void>();
+  /** The stores that the user has cut off, until one of their links is connected again. */
+  readonly isolated = new Set<Address>();
+  /** The nodes that the user has paused. */
+  private readonly paused = new Set<SimulatedNode<unknown>>();
 
   constructor(private readonly environment: DecisionEnvironment) {}
 
   isCut(from: Address, to: Address): boolean {
     return this.cuts.has(`${from} ${to}`);
-  }
-
-  /** Whether all links between the store and the other nodes are cut. */
-  isIsolated(store: Address): boolean {
-    const others = [...this.environment.nodes.keys()].filter((other) => other !== store);
-    return others.length > 0 && others.every((other) => this.isCut(store, other) && this.isCut(other, store));
   }
 
   change(decision: Parameters<DecisionEffects['change']>[0], event: ScheduledEvent): void {
@@ -57,14 +55,31 @@ export class NodeDecisions implements DecisionEffects {
     const node = this.environment.nodes.get(decision.store);
     if (node === undefined) return;
     if (decision.do === 'crash') node.crash(decision.unsynced);
-    else if (decision.do === 'isolate') this.forLinksOf(decision.store, (from, to) => this.cut(from, to));
-    else if (decision.do === 'rejoin') this.forLinksOf(decision.store, (from, to) => this.connect(from, to));
+    else if (decision.do === 'isolate') this.isolate(decision.store);
+    else if (decision.do === 'rejoin') this.rejoin(decision.store, decision.except ?? []);
     else node[decision.do]();
+    if (decision.do === 'pause') this.paused.add(node);
   }
 
-  private forLinksOf(store: Address, change: (from: Address, to: Address) => void): void {
+  /** Called when the test ends its faults. It also ends the user's crashes and cuts, but knows nothing of pauses. */
+  endPauses(): void {
+    for (const node of this.paused) if (node.isPaused) node.resume();
+    this.paused.clear();
+  }
+
+  private isolate(store: Address): void {
+    this.forLinksOf(store, [], (from, to) => this.cut(from, to));
+    this.isolated.add(store);
+  }
+
+  private rejoin(store: Address, except: readonly Address[]): void {
+    this.forLinksOf(store, except, (from, to) => this.connect(from, to));
+    this.isolated.delete(store);
+  }
+
+  private forLinksOf(store: Address, except: readonly Address[], change: (from: Address, to: Address) => void): void {
     for (const other of this.environment.nodes.keys()) {
-      if (other === store) continue;
+      if (other === store || except.includes(other)) continue;
       change(store, other);
       change(other, store);
     }
@@ -77,11 +92,14 @@ export class NodeDecisions implements DecisionEffects {
   private connect(from: Address, to: Address): void {
     this.cuts.get(`${from} ${to}`)?.();
     this.cuts.delete(`${from} ${to}`);
+    this.isolated.delete(from);
+    this.isolated.delete(to);
   }
 
   private heal(): void {
     for (const end of this.cuts.values()) end();
     this.cuts.clear();
+    this.isolated.clear();
     this.environment.heal();
     for (const node of this.environment.nodes.values()) {
       if (node.isPaused) node.resume();

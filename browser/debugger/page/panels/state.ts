@@ -15,6 +15,8 @@ export interface StatesShown {
   readonly before: readonly StoreState[];
   readonly end: End | undefined;
   readonly lines: readonly ActingLine[];
+  /** See `Moment.effects`. */
+  readonly effects: readonly string[];
   /** The steps of the failure's story. */
   readonly story: readonly Mark[];
   readonly session: PageSession;
@@ -25,11 +27,11 @@ const COLUMNS = ['term', 'vote', 'commit', 'applied'];
 
 /** The panel that shows what the last step did, and the state of each store with its changes highlighted. */
 export function statePanel(shown: StatesShown): readonly HTMLElement[] {
-  const { recent, stores, before, end, lines, story, session } = shown;
+  const { recent, stores, before, end, story, session } = shown;
   const areNodes = session.actor === 'node';
   const panel = [
-    happened(recent, end, lines),
-    element('h2', {}, areNodes ? 'Nodes after this event' : 'Stores after this event'),
+    happened(shown),
+    element('h2', {}, 'After this event'),
     stateTable(shown, areNodes ? 'status' : 'role'),
   ];
 
@@ -71,7 +73,7 @@ function stateTable({ stores, before }: StatesShown, roleTitle: string): HTMLEle
  */
 const NOT_LISTED: ReadonlySet<string> = new Set(['state', 'subject']);
 
-function happened({ run, lastStep }: Recent, end: End | undefined, actingLines: readonly ActingLine[]): HTMLElement {
+function happened({ recent: { run, lastStep }, end, lines: actingLines, effects }: StatesShown): HTMLElement {
   const shown = lastStep.filter((index) => !NOT_LISTED.has(run.report.events[index]!.kind));
   const lines = shown.map((index) => {
     const event = run.report.events[index] as StepEvent;
@@ -80,7 +82,8 @@ function happened({ run, lastStep }: Recent, end: End | undefined, actingLines: 
     const line = lineOf(event, actingLines);
     return element('li', {}, element('strong', {}, actorLabel(event.actor)), ` ${describeEvent(run, index)}`, line);
   });
-  const text = lines.length > 0 ? element('ul', {}, ...lines) : 'This event had no effect, like most timers.';
+  const items = [...effects.map((effect) => element('li', {}, effect)), ...lines];
+  const text = items.length > 0 ? element('ul', {}, ...items) : 'This event had no effect, like most timers.';
   return element('div', { class: end === undefined || end.verdict === 'pass' ? 'happened' : 'happened bad' }, text);
 }
 

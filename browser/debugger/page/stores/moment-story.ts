@@ -78,8 +78,7 @@ function isScheduler(actor: string, { moment }: MomentShown): boolean {
 function storeBox(store: StoreState, events: readonly StepEvent[], window: LogWindow | undefined): ActorState {
   const { actor } = store;
   const box = window === undefined ? dataBox(store, fileCells(actor, events)) : raftBox(store, window);
-  const isCutOff = store.offers.some(({ decision }) => decision.do === 'rejoin');
-  return isCutOff ? { ...box, detail: [box.detail, 'cut off'].filter(Boolean).join(', ') } : box;
+  return { ...box, detail: [box.detail, store.cuts].filter(Boolean).join(', ') };
 }
 
 function fileCells(actor: string, events: readonly StepEvent[]): Cell[] | undefined {

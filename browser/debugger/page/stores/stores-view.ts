@@ -5,6 +5,7 @@ import { renderScene } from '#harness/report/story/html/render-story';
 import { ACTORS_MAX } from '#harness/report/story/story';
 
 import { momentStory } from './moment-story';
+import { selectOnFocus } from '../focus';
 import type { PageSession } from '../session';
 import { CELLS_MAX, type LogWindow, lastIndex } from './store-boxes';
 
@@ -42,23 +43,24 @@ export class StoresView {
     // A box must be wide enough for the longest word of a name.
     const words = machines.flatMap(({ name }) => name.split(' '));
     this.figure.style.setProperty('--letters', String(Math.max(0, ...words.map(({ length }) => length))));
-    const hadFocus = this.stage.contains(document.activeElement);
     this.stage.innerHTML = renderScene(story, 0, 'figure');
     // A long text is cut off, so it is repeated as a tooltip.
     for (const text of this.stage.querySelectorAll<HTMLElement>('.story-cell, .story-lane p'))
       text.title = text.textContent;
     const names = [...story.actors.filter(({ kind }) => kind === 'client'), ...machines].map(({ name }) => name);
     this.stage.querySelectorAll<HTMLElement>('.story-actor').forEach((box, i) => this.makeSelectable(box, names[i]!));
-    if (hadFocus) this.stage.querySelector<HTMLElement>('[aria-current="true"]')?.focus({ preventScroll: true });
   }
 
   /** A click anywhere in a store's box selects the store. Its name becomes a button, for the keyboard. */
   private makeSelectable(box: HTMLElement, actor: string): void {
     const { session } = this;
     if (!session.moment.stores.some((store) => store.actor === actor)) return;
-    const attributes = { type: 'button', class: 'actor', 'aria-current': `${session.chosenStore?.actor === actor}` };
-    box.querySelector('b')!.replaceChildren(element('button', attributes, actor));
-    box.addEventListener('click', () => session.choose({ kind: 'store', id: actor }));
+    const isChosen = session.chosenStore?.actor === actor;
+    const choose = (): void => session.choose({ kind: 'store', id: actor });
+    const name = element('button', { type: 'button', class: 'actor', 'aria-current': `${isChosen}` }, actor);
+    box.querySelector('b')!.replaceChildren(name);
+    box.addEventListener('click', choose);
+    selectOnFocus(name, isChosen, choose);
   }
 
   /** Chooses the region and the indexes to show, and updates their controls. `undefined` if the run has no Raft. */

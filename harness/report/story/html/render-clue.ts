@@ -10,6 +10,7 @@ import {
 } from '#harness/report/story/clue';
 import type { Comparison } from '#harness/report/story/comparison';
 import { escapeMarkup } from '#harness/report/story/html/escape';
+import { visibleText } from '#kit/visible-text';
 
 import { classes, inline, spoken } from './markup';
 import { renderComparison } from './render-comparison';
@@ -26,6 +27,13 @@ const GUESS = '<b>A guess</b> <span class="story-doubt">can be wrong</span>';
 export function renderDifference(comparison: Comparison): string {
   return `<figure ${classes('clue')}><figcaption><b>What the test found</b></figcaption>\
 <div class="story-values">${renderComparison(comparison)}</div></figure>`;
+}
+
+/** The last lines that the solution has printed. */
+export function renderPrinted(lines: readonly string[]): string {
+  const text = escapeMarkup(lines.map((line) => visibleText(line)).join('\n'));
+  return `<figure ${classes('clue')}><figcaption><b>Printed</b></figcaption>\
+<div class="story-values"><pre class="story-printed">${text}</pre></div></figure>`;
 }
 
 /** A guess that knows only the function. */

@@ -149,6 +149,8 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-marked { background: var(--yellow-soft); box-shadow: inset 4px 0 var(--yellow); }
 .story-claim { display: flex; align-items: center; gap: 8px; padding: 5px 8px 7px 44px; font-size: 14px;
   font-weight: 700; }
+.story .story-printed { margin: 0; padding: 0; border: 0; background: none; white-space: pre-wrap;
+  overflow-wrap: anywhere; }
 .story-withheld { margin: 12px 0; }
 .story-withheld > summary { width: fit-content; padding: 6px 14px; border: 1px solid var(--line); border-radius: 8px;
   color: var(--blue); cursor: pointer; }
