@@ -16,6 +16,7 @@ import { describeReady } from '#harness/trace/describe-ready';
 import { RaftDisk, type Unpersisted } from '#harness/scenario/raft/raft-disk';
 import { leavesGap, misplacesCommand } from '#harness/scenario/replicator/replicator-checks';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
+import { actorName } from '#harness/simulation/address';
 import { purpose } from '#harness/simulation/choices/choices';
 import { frozen } from '#harness/simulation/own-data';
 import { alwaysUnsafe } from '#harness/verdict/cause';
@@ -199,7 +200,7 @@ class DrawnStore {
     const present = basisOf(message, this.node.inspect());
     const basis = this.bases.get(message) ?? present;
     const isReplaced = basis.matchTerm !== present.matchTerm;
-    checkPersisted(message, isReplaced ? { ...basis, matchTerm: undefined } : basis, this.disk);
+    checkPersisted(message, isReplaced ? { ...basis, matchTerm: undefined } : basis, this.disk, actorName);
     check(
       message.commit === 0 || this.isOnMajority(message.commit, this.node.termAt(message.commit)!),
       'commit index of a message',

@@ -416,7 +416,7 @@ describe('persisted before sent', () => {
     const message = makeMessage(MessageType.MsgHeartbeat, 2, { from: 1, term: 4 });
     const ofSplit = { ...durable, split: SPLIT };
     expect(() => checkPersisted(message, { term: 4, vote: 2, matchTerm: undefined }, ofSplit)).toThrow(
-      /the durable term is 3\. That term was written by the split in entry 9 of region 7, which has created node 1\./,
+      /the durable term is 3\. That term was written by the split in entry 9 of region 7, which has created the sender's peer\./,
     );
   });
 
@@ -430,6 +430,14 @@ describe('persisted before sent', () => {
       /up to 2, but its durable log ends at 1/,
     );
     expect(check(MessageType.MsgAppendResponse, { index: 1 }, { matchTerm: 2 })).toThrow(/has another entry there/);
+  });
+
+  test('a violation names the stores of the peers, as the story of its run does', () => {
+    const message = makeMessage(MessageType.MsgRequestVoteResponse, 3, { from: 1, term: 3 });
+    const basis = { term: 3, vote: 3, matchTerm: undefined };
+    expect(() => checkPersisted(message, basis, durable, (id) => `store ${id + 3}`)).toThrow(
+      'from store 4 to store 6 depends on a vote for store 6 in term 3, but the durable vote is for store 5.',
+    );
   });
 
   test('a pre-vote depends on no vote, and a response of an earlier term on the state of that term', () => {

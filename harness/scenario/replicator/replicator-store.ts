@@ -255,7 +255,7 @@ export class ReplicatorStore {
 
   private checkSending(message: Message): void {
     const { checks, figures } = this.home;
-    checkPersisted(message, this.basisOf(message), checks.durable(this.interfaces.address));
+    checkPersisted(message, this.basisOf(message), checks.durable(this.interfaces.address), actorName);
     checks.commitIndex(message, this.node);
     this.watchBeforeSending();
     figures().message(message);

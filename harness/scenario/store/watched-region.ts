@@ -42,10 +42,13 @@ export class WatchedRegion {
     private readonly isRemoved: (peerId: number) => boolean,
     private readonly profile: Profile,
   ) {
-    this.watcher = new GroupWatcher(durable, invariants, (id) => {
-      const store = this.storesOfPeers.get(id);
-      return store === undefined ? `peer ${id}` : actorName(store);
-    });
+    this.watcher = new GroupWatcher(durable, invariants, (id) => this.actorOf(id));
+  }
+
+  /** The name that a report has for a peer: that of its store, if the store is known. */
+  actorOf(peerId: number): string {
+    const store = this.storesOfPeers.get(peerId) ?? this.map.storeOf(peerId);
+    return store === undefined ? `peer ${peerId}` : actorName(store);
   }
 
   /**

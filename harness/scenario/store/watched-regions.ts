@@ -152,6 +152,7 @@ export class WatchedRegions {
           message,
           basisOf(message, peer.inspect()),
           this.map.changesRegions ? new LogAfterStart(log) : log,
+          (id) => this.regionOf(regionId).actorOf(id),
         ),
     );
   }

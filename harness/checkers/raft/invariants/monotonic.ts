@@ -35,7 +35,7 @@ export class Monotonic implements RaftInvariant {
 function whyOnDisk(split: string | undefined): string {
   if (split === undefined) return 'It has restarted, and its disk has the higher value.';
   return (
-    `It did not restart: ${split} has created it. Its store already had a hard state of this node with the higher ` +
+    `It did not restart: ${split} has created it. Its store already had a hard state of this peer with the higher ` +
     'value, and the split must keep it.'
   );
 }

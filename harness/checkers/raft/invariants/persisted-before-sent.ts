@@ -1,7 +1,7 @@
 import type { RaftState } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 import type { DurableLog } from '#harness/checkers/raft/durable-log';
-import { violated } from '#harness/checkers/raft/raft-invariant';
+import { type ActorOfNode, nodeActor, violated } from '#harness/checkers/raft/raft-invariant';
 
 /** The state that a message depends on, as of when the node handed the message out. */
 export interface Basis {
@@ -26,18 +26,18 @@ const SECTION = 'figure 2: "updated on stable storage before responding to RPCs"
  *
  * Only a real vote must be durable. A response that grants something else, such as a pre-vote, depends on no vote.
  */
-export function checkPersisted(message: Message, basis: Basis, durable: DurableLog): void {
+export function checkPersisted(message: Message, basis: Basis, durable: DurableLog, actorOf = nodeActor): void {
   if (isAboutLaterTerm(message)) return;
   const { term, vote } = durable.hardState();
   if (term < message.term) {
     const writer =
       durable.split === undefined
         ? ''
-        : ` That term was written by ${durable.split.description}, which has created node ${message.from}.`;
+        : ` That term was written by ${durable.split.description}, which has created the sender's peer.`;
     throw violated(
       PROPERTY,
       SECTION,
-      `${who(message)} has term ${message.term}, but the durable term is ${term}.${writer}`,
+      `${who(message, actorOf)} has term ${message.term}, but the durable term is ${term}.${writer}`,
     );
   }
   if (message.term !== basis.term) return;
@@ -46,11 +46,12 @@ export function checkPersisted(message: Message, basis: Basis, durable: DurableL
     throw violated(
       PROPERTY,
       SECTION,
-      `${who(message)} depends on a vote for node ${grantedTo} in term ${term}, but the durable vote is ` +
-        `${vote === 0 ? '0' : `for node ${vote}`}.`,
+      `${who(message, actorOf)} depends on a vote for ${actorOf(grantedTo)} in term ${term}, but the durable vote is ` +
+        `${vote === 0 ? '0' : `for ${actorOf(vote)}`}.`,
     );
   }
-  if (message.msgType === MessageType.MsgAppendResponse && !message.reject) checkEntries(message, basis, durable);
+  if (message.msgType === MessageType.MsgAppendResponse && !message.reject)
+    checkEntries(message, basis, durable, actorOf);
 }
 
 /**
@@ -70,7 +71,7 @@ function voteOf({ msgType, reject, from, to }: Message): number | undefined {
   return msgType === MessageType.MsgRequestVoteResponse && !reject ? to : undefined;
 }
 
-function checkEntries(message: Message, { matchTerm }: Basis, durable: DurableLog): void {
+function checkEntries(message: Message, { matchTerm }: Basis, durable: DurableLog, actorOf: ActorOfNode): void {
   const { index } = message;
   // Without `matchTerm` there is nothing to check: the entry is no longer in the log. This can happen if a store
   // applies entries in the batch that persists them, and compacts the log before it sends the response.
@@ -80,10 +81,10 @@ function checkEntries(message: Message, { matchTerm }: Basis, durable: DurableLo
   throw violated(
     PROPERTY,
     SECTION,
-    `${who(message)} acknowledges the log up to ${index}, but its durable log ${found}.`,
+    `${who(message, actorOf)} acknowledges the log up to ${index}, but its durable log ${found}.`,
   );
 }
 
-function who({ msgType, from, to }: Message): string {
-  return `A message of type ${MessageType[msgType] ?? msgType} from node ${from} to node ${to}`;
+function who({ msgType, from, to }: Message, actorOf: ActorOfNode): string {
+  return `A message of type ${MessageType[msgType] ?? msgType} from ${actorOf(from)} to ${actorOf(to)}`;
 }
