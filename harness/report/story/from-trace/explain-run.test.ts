@@ -131,3 +131,18 @@ test('of the writes of a call, the step tells the one that the check names', () 
     'The test calls `handle` of node 1, which writes `entry 2`.',
   );
 });
+
+test('a node that is down receives none of the messages that arrive together', () => {
+  const each = (actor: string, kind: string, data = {}): Event[] =>
+    [1, 2].map((message) => [actor, kind, { message, ...data }]);
+  const { steps } = explain(
+    [
+      ['node 2', 'crash'],
+      ...each('node 1', 'send', { to: 'node 2', type: 'append' }),
+      ...each('node 2', 'receive', { from: 'node 1' }),
+      ...each('node 2', 'drop', { why: 'receiver down' }),
+    ],
+    { subject: { actors: ['node 2'] } },
+  );
+  expect(steps).toEqual(['Node 2 loses power.', 'Node 1 sends `append` to node 2.', 'Wrong.']);
+});

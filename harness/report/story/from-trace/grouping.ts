@@ -1,6 +1,6 @@
 /** Groups the events of a run into reactions, and links each reaction to the one that caused it. */
 import { isClientActor, isSimulation, messageNumberIn, stateFieldsIn } from '#harness/report/model/event-data';
-import { transmissionsOf } from '#harness/report/model/messages';
+import { transmissionsOf, undeliveredArrivals } from '#harness/report/model/messages';
 import { periodicMessages } from '#harness/report/model/periodic-messages';
 import { stepsOf } from '#harness/report/model/steps';
 import type { ReportEvent } from '#harness/report/report-data';
@@ -18,7 +18,9 @@ export function reactionsIn(events: readonly ReportEvent[]): readonly Reaction[]
   const grouping = new Grouping(events);
   // A story has either the events of Raft, or the notes that stand for them.
   const isAboveRaft = events.some(({ isFolded }) => isFolded);
+  const undelivered = undeliveredArrivals(events);
   for (const [index, event] of events.entries()) {
+    if (undelivered.has(index)) continue;
     const isHidden = IGNORED.has(event.kind) || (isAboveRaft ? event.isFolded : event.kind === 'raft');
     if (!isHidden && (!isSimulation(event.actor) || event.kind === 'fault')) grouping.add({ ...event, index });
   }
@@ -167,10 +169,6 @@ class Grouping {
   }
 
   private addFault(event: IndexedEvent<'drop' | 'fault'>): void {
-    // The trace also records an arrival if the receiver is down.
-    const arrival = this.reactions.at(-1);
-    const isDown = event.kind === 'drop' && event.data.why === 'receiver down';
-    if (isDown && arrival?.index === event.index - 1 && arrival.cause === 'delivery') this.reactions.pop();
     const fault = this.begin(event.kind === 'drop' ? 'loss' : 'fault', event);
     fault.events.push(event);
     const { input } = fault;
