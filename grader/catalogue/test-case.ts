@@ -1,5 +1,6 @@
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Setting } from '#harness/scenario/settings';
+import { milestones } from '#harness/simulation/milestones';
 
 /** One scenario of a test that has several. Create it with `testCase`. */
 export interface TestCase extends CaseOptions<unknown> {
@@ -55,6 +56,8 @@ export async function runCases(context: ScenarioContext, { cases, casesAreParts 
 async function runCase(context: ScenarioContext, listed: TestCase, item: unknown): Promise<void> {
   const { title, run, origin, onlyWith } = listed;
   if (onlyWith !== undefined && context.setting(onlyWith) === onlyWith.default) return;
+  // If a clause breaks in several cases, the failure must show a call of the last one, even if that is not a part.
+  milestones.subjects++;
   if (!context.simulation.hasFailed) context.runningCase = { title, functionName: run.name, origin };
   await run(context, item as never);
   if (!context.simulation.hasFailed) context.runningCase = undefined;

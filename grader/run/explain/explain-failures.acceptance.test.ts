@@ -151,3 +151,8 @@ test('a clause that broke before the failing case began is not marked, but known
   expect([run.smallestFailure!.failure.property, failedClause(run)]).toEqual(['one answer each', undefined]);
   expect(run.seenClauses!.broken.map(({ name }) => name)).toContain('applyCommitted');
 });
+
+test('the mark shows a call of the failing case, even if the cases of the test are not parts', async () => {
+  const run = await runWith('lab1/batch-in-order', 3, ['lab1/standalone-storage.ts', 'sync: true', 'sync: false']);
+  expect(run.checkedCalls!.clues[0]).toMatchObject({ given: expect.stringContaining('put default/"large"') });
+});
