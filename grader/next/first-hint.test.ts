@@ -31,3 +31,7 @@ test('a broken clause has its own question, and the question of a section is not
   expect(firstHint({ ...result, failure: { ...failure, clause } }, EDITION)).toEqual({ text: 'Which?', count: 4 });
   expect(firstHint({ ...result, failure }, EDITION)).toBeUndefined();
 });
+
+test('a missing answer has a question, even if no clause is marked', () => {
+  expect(hintFor('one answer each')?.text).toMatch(/^Does each command get exactly one answer\?/);
+});
