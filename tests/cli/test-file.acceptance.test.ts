@@ -147,10 +147,11 @@ export const same = (expected, found) => check('Requests', { what: 'it', expecte
   ]);
 });
 
-test('jest loads the TypeScript file that a grade loads, even if old JavaScript lies beside it', async () => {
+test('jest loads the TypeScript file that a grade loads, and refuses the other files that a grade refuses', async () => {
   const preset = JSON.stringify(join(PROJECT_ROOT, 'harness', 'typescript', 'jest-preset.js'));
   const folder = join(project, 'stale');
   const imports = ['./helper', './helper.js', '../lab1/helper.js', '#labs/lab1/helper.js', './keys', '#labs/lab1/keys'];
+  const refused = ['./plain', './plain.js', '#labs/lab1/plain', '../shared', './data.json'];
   writeFiles(folder, {
     'package.json': '{}',
     'jest.config.js': `module.exports = require(${preset});`,
@@ -158,6 +159,11 @@ test('jest loads the TypeScript file that a grade loads, even if old JavaScript 
     'labs/lab1/helper.js': 'exports.version = 1;',
     'labs/lab1/keys/index.ts': 'export const version: number = 2;',
     'labs/lab1/keys.js': 'exports.version = 1;',
+    'labs/lab1/plain.js': 'exports.version = 1;',
+    'labs/shared/index.js': 'exports.version = 1;',
+    'labs/lab1/data.json': '{}',
+    'labs/lab1/refused.test.ts': `test.each(${JSON.stringify(refused)})('%s', (path) =>
+      expect(() => require(path)).toThrow('is not a TypeScript file'));`,
     'labs/lab1/stale.test.ts': `test.each(${JSON.stringify(imports)})('%s', (path) =>
       expect(require(path).version).toBe(2));`,
   });
@@ -167,7 +173,7 @@ test('jest loads the TypeScript file that a grade loads, even if old JavaScript 
     spawn(process.execPath, [jest], { cwd: folder, env: { ...process.env, NO_COLOR: '1' } }),
   );
   rmSync(folder, { recursive: true });
-  expect(stderr).toMatch(/^Tests: +6 passed, 6 total$/m);
+  expect(stderr).toMatch(/^Tests: +11 passed, 11 total$/m);
 });
 
 test('jest runs a test in a describe, and skips the tests of a part that is not started', async () => {
