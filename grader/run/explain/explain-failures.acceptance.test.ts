@@ -11,6 +11,7 @@ import { foldersFor } from '#grader/run/plan/solution';
 import { type RunTestsOptions, runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import { type Replacement, breakReference, inDelete, withReplacements } from '#grader/run/testing/broken-solution';
+import { ofKind } from '#harness/trace/trace';
 
 const solution = inDelete("return { error: '' };");
 const pool = makePool(1);
@@ -155,4 +156,14 @@ test('a clause that broke before the failing case began is not marked, but known
 test('the mark shows a call of the failing case, even if the cases of the test are not parts', async () => {
   const run = await runWith('lab1/batch-in-order', 3, ['lab1/standalone-storage.ts', 'sync: true', 'sync: false']);
   expect(run.checkedCalls!.clues[0]).toMatchObject({ given: expect.stringContaining('put default/"large"') });
+});
+
+test("the state of a leader calls the members of a Raft group nodes, as the group's story does", async () => {
+  const run = await runWith('lab3a/simulated-membership', 3, [
+    'lab3a/membership.ts',
+    'pendingConfIndex > log.applied',
+    'false',
+  ]);
+  const members = ofKind(run.explanation!.part.events, 'state').flatMap(({ data }) => data.progressFields ?? []);
+  expect(new Set(members.map((name) => name.split(' ')[0]))).toEqual(new Set(['node']));
 });

@@ -246,6 +246,6 @@ export class RaftHost {
     }
     // Hide the stable index in the lab parts that have no `Ready` yet, because it never advances there.
     const hidden = this.home.mode === 'messages' ? { stable: '' } : {};
-    this.notes.show(() => ({ ...describeState(node.inspect(), actorName), ...hidden }));
+    this.notes.show(() => ({ ...describeState(node.inspect()), ...hidden }));
   }
 }
