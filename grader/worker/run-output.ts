@@ -1,5 +1,6 @@
 /** Takes what a solution has printed from the trace of a run. */
 import { labNodeNames } from '#harness/report/failing-part';
+import type { NodeNames } from '#harness/trace/renamed';
 import type { TraceEvent } from '#harness/trace/trace';
 import { printBytes } from '#kit/bytes';
 
@@ -24,9 +25,8 @@ export function collectOutput(trace: readonly TraceEvent[]): RunOutput {
 }
 
 /** The last calls of `console`, each as one line with its bytes as text. If several actors print, it names them. */
-export function lastPrinted(trace: readonly TraceEvent[]): readonly string[] {
+export function lastPrinted(trace: readonly TraceEvent[], names: NodeNames = new Map()): readonly string[] {
   const all = trace.filter((event) => event.kind === 'output');
-  const names = labNodeNames(trace);
   const isNamed = all.some(({ actor }) => actor !== all[0]!.actor);
   return all.slice(-MAX_PRINTED_LINES).map(({ actor, data }) => {
     const text = withBytesAsText(data.line).replace(/\s+/g, ' ');

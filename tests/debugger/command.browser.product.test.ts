@@ -113,7 +113,7 @@ describeInBrowser('the page of typekv debug', () => {
     const solution = solutionWith(VOTE);
     await debug(solution, 'lab2ab');
     expect(await page.textContent('#test')).toMatch(/^lab2ab\/simulated-/);
-    expect(await page.innerText('#story')).toMatch(/Printed\s.*<b>asked<\/b>/s);
+    expect(await page.innerText('#story')).toMatch(/Printed\s+node \d: <b>asked<\/b>/);
 
     await debug(solution, 'lab2ab', '--test', 'figure-8');
     await click('Open the run');
@@ -152,13 +152,13 @@ describeInBrowser('the page of typekv debug', () => {
         else for (let i = 0; i < (isRepeated ? 6 : 1); i++) await click(button!.replace(/^until /, ''));
       }
       const logs = await page.locator('#stage .story-actor:has(.actor)').allInnerTexts();
-      entries.push(logs.map((log) => /\b3@\d/.exec(log)?.[0] ?? '-'));
+      entries.push(logs.map((log) => /\b2@\d/.exec(log)?.[0] ?? '-'));
     }
     expect(entries.map((row) => row.join(' '))).toEqual([
-      '- - 3@1 - 3@1',
-      '3@2 - 3@1 - 3@1',
-      '3@2 3@1 3@1 3@1 3@1',
-      '3@2 3@2 3@2 3@2 3@1',
+      '- - 2@1 - 2@1',
+      '2@2 - 2@1 - 2@1',
+      '2@2 2@1 2@1 2@1 2@1',
+      '2@2 2@1 2@2 2@1 2@1',
     ]);
     expect(await box('node 5')).toContain('cut off');
   });

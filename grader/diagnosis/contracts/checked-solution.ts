@@ -135,10 +135,11 @@ export class CheckedSolution {
       )
         return original;
       const own = name.split('.').at(-1)!;
-      const place = (): Place => ({
-        ...placeAt(namedFunctions(code).find((each) => each.name === own)?.start),
-        function: own,
-      });
+      const place = (): Place => {
+        const named = namedFunctions(code).filter((each) => each.name === own);
+        // The getter of an export has the same name. It comes first, and in a browser it has no line of the source.
+        return { ...placeAt((named.find(({ isHelper }) => !isHelper) ?? named.at(-1))?.start), function: own };
+      };
       const text = functionSource(written);
       const checked = { name, contract: contract as AnyContract, place, text, watcher: this.watcher };
       const wrapper = this.monitor.checked(checked, original as never);

@@ -78,7 +78,7 @@ async function expectProgress(simulation: RaftSimulation, when: string): Promise
       entry !== undefined,
       'liveness',
       () =>
-        `Expected ${leader.actor}, which all nodes follow, to accept a proposal, found a rejection.\n` +
+        `Expected node ${leader.id}, which all nodes follow, to accept a proposal, found a rejection.\n` +
         `${simulation.group.describe()}`,
     );
     await expectEverywhere(simulation, entry, data);

@@ -51,7 +51,9 @@ export class SimulatedRaftGroup extends RaftGroup<RaftMember> {
     );
     for (const store of this.stores) {
       store.ownData = this.disk(store.id);
-      simulation.note(store.actor, 'subject', () => ({ name: `node ${store.id}`, kind: 'store' }));
+      const name = `node ${store.id}`;
+      simulation.names.set(store.actor, name);
+      simulation.note(store.actor, 'subject', () => ({ name, kind: 'store' }));
       this.add({
         id: store.id,
         get driver() {
