@@ -4,7 +4,8 @@
  * crashing a store) to real runs. The reference survives each scenario. A mutant fails in the scenario, and the
  * debugger turns this failure into a test.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -22,6 +23,7 @@ import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { runTask } from '#grader/worker/run-task';
 import type { SeedsResult } from '#grader/worker/task';
 import { combineHashes } from '#harness/trace/hash';
+import { toJavaScript } from '#harness/workers/loader/javascript';
 import { lengthenStacks } from '#harness/workers/lockdown';
 import { runTypekv } from '#tests/cli/testing/run-typekv';
 
@@ -41,6 +43,14 @@ async function replayHash(replay: string): Promise<string> {
   const control = { beats: new Int32Array(2), abandoned: () => false, report: () => undefined };
   const result = await runTask({ kind: 'seeds', testId: test.id, folders, firstSeed, seeds, variation }, control);
   return combineHashes((result as SeedsResult).runs.map((run) => run.traceHash));
+}
+
+/** Runs a saved test on a solution, with a minimal `test` in the place of jest. */
+function runSavedTest(text: string, solution: string): SpawnSyncReturns<string> {
+  const grade = `node ${join(PROJECT_ROOT, 'typekv')} grade --solution ${solution}`;
+  const code = toJavaScript('saved.test.ts', text.replace('npx typekv grade', grade));
+  const input = `const test = (_, run) => run(), exports = {};\n${code}`;
+  return spawnSync(process.execPath, { cwd: folder, input, encoding: 'utf8' });
 }
 
 describe.each(SCENES)('$name', ({ name, test: testId, mutant, make }) => {
@@ -76,5 +86,10 @@ describe.each(SCENES)('$name', ({ name, test: testId, mutant, make }) => {
     expect(await session.open()).toMatchObject({ end: { verdict: 'violation', property: mutant.property } });
     const { text } = (await session.answer({ kind: 'save', form: 'test', decisions: variation.decisions! })) as Saved;
     expect(text).toContain(`It violated: ${mutant.property}.`);
+    if (name !== SCENES[0]!.name) return;
+    const failed = runSavedTest(text, join(home, 'reference'));
+    const report = /reports\/\S+\.html/.exec(failed.stderr)![0];
+    expect([failed.status, existsSync(join(folder, report))]).toEqual([1, true]);
+    expect(runSavedTest(text, 'reference')).toMatchObject({ status: 0, stderr: '' });
   });
 });

@@ -63,7 +63,7 @@ class Page {
     const run = (JSON.parse(byId(START_ID).textContent ?? '') as DebuggedRun | null) ?? (await runFromOpener());
     byId('until-leader').hidden = run.actor === 'node';
     this.isFreeRun = run.testId.includes('/free-run-');
-    byId('test').textContent = `${run.testId} · seed ${run.seed}`;
+    byId('test').textContent = run.testId;
     try {
       await this.session.open(run, ({ title, trace, steps }, explained) => {
         byId('title').textContent = title;

@@ -61,7 +61,7 @@ export const body = (subject: Subject): string => `<header>
 </header>
 <section id="story" aria-label="The story of the failure" hidden>
   <p><button type="button" id="to-run" class="main">Open the run</button> \
-Go through its events, look at the state of each ${subject.node}, and decide what happens next.</p>
+Go through its events, look at the state after each, and decide what happens next.</p>
   <div id="story-steps"></div>
 </section>
 <nav id="travel" aria-label="The position in the run">
