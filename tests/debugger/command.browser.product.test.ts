@@ -202,7 +202,7 @@ describeInBrowser('the page of typekv debug', () => {
 
   test('after random moves and keys, a key has hit what had the focus, and the saved run is the one on screen', async () => {
     await debug('reference', 'lab2ac', '--stores', '3', '--clients', '1');
-    const keys = ['Tab', 'Tab', 'Shift+Tab', 'ArrowDown', 'ArrowLeft', 'ArrowRight', 'Backspace', ...'nnxxdlcrpiheut'];
+    const keys = 'Tab Tab Shift+Tab ArrowDown ArrowLeft ArrowRight Backspace n n x x d l c r p i h e u t'.split(' ');
     const moves = fc.noBias(fc.oneof({ arbitrary: fc.constantFrom(...keys), weight: 3 }, fc.nat()));
     let dropped = 0;
     for (const move of fc.sample(moves, { seed: 1, numRuns: 150 })) {
