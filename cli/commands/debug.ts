@@ -48,7 +48,7 @@ export function define(command: Command): Action {
     .option('--replay <file>', 'the run in this .replay.json file, which is beside a report')
     .option('--test <text>', 'the test whose name or title contains this text')
     .addOption(fileOption())
-    .option('--seed <n>', 'the seed of the run (default: one that fails, or 1)', integer)
+    .option('--seed <n>', 'the seed, whose run is shrunk if it fails (default: one that fails, or 1)', integer)
     .option(
       '--stores <n>',
       'a free run with this many stores (1 to 9) instead of a test; from lab2ac on',

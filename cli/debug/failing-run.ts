@@ -50,5 +50,7 @@ export async function asInGrade(run: DebuggedRun, selection: Selection, solution
     solution: findSolution(solutionName, course),
     assumed,
   });
-  return explanation === undefined ? run : { ...run, seed: explanation.seed, variation: explanation.variation, guess };
+  if (explanation === undefined) return run;
+  if (explanation.isShrunk === true) printError('The page has the shrunk run, which a grade shows for this seed.');
+  return { ...run, seed: explanation.seed, variation: explanation.variation, guess };
 }

@@ -122,9 +122,7 @@ export interface Opened {
   readonly kind: 'opened';
   /** The title of the test. */
   readonly title: string;
-  /** Whether the test decides each event itself. Then the page shows one case of it, and offers no decisions. */
-  readonly isScripted: boolean;
-  /** The first position that the page shows. The events before it belong to other cases. */
+  /** The first position that the page shows. The events before it belong to other cases of a scripted test. */
   readonly firstStep: number;
   /** The number of events of the run. */
   readonly steps: number;
@@ -176,6 +174,8 @@ export interface Moment {
   readonly links: readonly LinkState[];
   /** The available decisions that affect the whole cluster, such as healing the network. */
   readonly offers: readonly Offer[];
+  /** The kinds of decisions that the test survives now. The offers are limited to them. */
+  readonly allowed: ReadonlySet<Decision['do']>;
   /** If the test allows only some faults now, or none: a sentence that says so. */
   readonly limit?: string | undefined;
   /** How the run has ended. Missing while it is still running. */
@@ -254,7 +254,7 @@ export interface StoreState {
   readonly actor: string;
   readonly condition: 'running' | 'starting' | 'paused' | 'down';
   readonly offers: readonly Offer[];
-  /** The store's cut links in a few words: `cut off`, `cut to 2`. Missing if it has none. */
+  /** The store's cut links in a few words: `cut off`, `cannot reach store 2`. Missing if it has none. */
   readonly cuts?: string | undefined;
   /** One peer per region. A plain Raft node has a single peer, in region 0. */
   readonly peers: readonly PeerState[];

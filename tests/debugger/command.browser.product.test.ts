@@ -163,6 +163,27 @@ describeInBrowser('the page of typekv debug', () => {
     expect(await box('node 5')).toContain('cut off');
   });
 
+  test('the walkthrough of lab2ac works as it is written', async () => {
+    const lesson = readFileSync(join(PROJECT_ROOT, 'docs', 'lab2ac.md'), 'utf8').split('## Play with your Raft')[1]!;
+    const follow = async (...buttons: string[]): Promise<void> => {
+      for (const button of buttons) {
+        expect(lesson).toContain(`**${button}**`);
+        await click(button);
+      }
+    };
+    await debug('reference', .../npx typekv debug (.*)/.exec(lesson)![1]!.split(' '));
+    await follow('a leader', 'an answer');
+    expect(await box('node 2')).toMatch(/leader.*term 1.*2@1.*"1\.1"/s);
+    await follow('node 2', 'Cut off', 'a leader', 'an answer', 'an answer');
+    expect(await box('node 2')).toMatch(/leader.*term 1.*3@1\s+"1\.2"/s);
+    expect(await box('node 3')).toMatch(/leader.*term 2.*3@2\s+"1\.3"/s);
+    await follow('Heal everything', 'an answer');
+    expect(await box('node 2')).toMatch(/follower.*term 2.*2@2.*3@2/s);
+    while (!(await box('node 2')).includes('2@1')) await press('Backspace');
+    await follow('Next');
+    expect(await box('node 2')).toContain('2@2');
+  });
+
   test("the manual's four steps lead from a failure to a saved run and a saved test", async () => {
     const solution = solutionWith(NO_SYNC);
     await debug(solution, 'lab1');
@@ -208,12 +229,12 @@ describeInBrowser('the page of typekv debug', () => {
     for (const move of fc.sample(moves, { seed: 1, numRuns: 150 })) {
       const buttons = page.locator(':is(#choice, #picture, #pending) button:visible:enabled:not([aria-disabled=true])');
       if (typeof move === 'number') await buttons.nth(move % (await buttons.count())).focus();
-      const focused = await page.evaluate<string>(
-        "document.activeElement.matches('#pending .happen') ? document.activeElement.title : ''",
-      );
+      // The last message is mostly not the selected one.
+      const message = page.locator('#pending .happen[title^="node"][title*="→ node"]').last();
+      const route = move === 'x' && (await message.count()) > 0 ? (await message.innerText()).split(':')[0] : undefined;
+      if (route !== undefined) await message.focus();
       await press(typeof move === 'number' ? 'Enter' : move);
-      const route = /^(node \d → node \d): /.exec(focused)?.[1];
-      if (move !== 'x' || route === undefined) continue;
+      if (route === undefined) continue;
       expect(await page.innerText('.happened')).toMatch(new RegExp(`^You have decided: ${route}, .*, is lost\\.`));
       expect(await hasFocus()).toBe(true);
       dropped++;

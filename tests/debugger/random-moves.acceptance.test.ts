@@ -21,6 +21,7 @@ test.each([
   'lab2b/disk-errors',
   'lab3b/splitting',
   'lab4b/transfers',
+  'lab7b/crashes',
 ])('the reference passes %s after random moves', async (testId) => {
   const byHand = await ByHand.open(testId, REFERENCE);
   const { session } = byHand;
@@ -55,6 +56,13 @@ test('a scripted test lists only its next event, and offers no fault', async () 
   session.switchTo(branch);
   await session.settled;
   expect(session.moment.stores.map(({ actor }) => actor)).toEqual([1, 2, 3, 4, 5].map((id) => `node ${id}`));
+});
+
+test('a test that expects a stable leader after its faults allows no other order of events then', async () => {
+  const { session } = await ByHand.open('lab2aa/simulated-elections', REFERENCE);
+  session.switchTo(session.branch, session.branch.steps - 20);
+  await session.settled;
+  expect([session.moment.allowed.size, session.moment.pending.length]).toEqual([0, 1]);
 });
 
 test('a store stays cut off when another one is connected', async () => {

@@ -88,8 +88,9 @@ export class ChoiceBar {
 
   /** Whether the store has a peer that does not lead its region. A leader of an old term only believes that it does. */
   private canElect({ condition, peers }: StoreState): boolean {
-    const { moment, actor, isScripted } = this.session;
-    if (actor !== 'store' || isScripted || condition !== 'running' || moment.end !== undefined) return false;
+    const { moment, actor } = this.session;
+    // An election disturbs a group as a fault does, so it needs a test that has faults to heal.
+    if (actor !== 'store' || condition !== 'running' || !moment.allowed.has('heal')) return false;
     const all = moment.stores.flatMap((store) => store.peers);
     return peers.some(({ region, fields: { role, term } }) => {
       const isDeposed = all.some((other) => other.region === region && Number(other.fields['term']) > Number(term));

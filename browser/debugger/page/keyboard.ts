@@ -45,6 +45,7 @@ export class DebuggerKeyboard {
     // In a form control, these keys keep their usual meaning.
     if (isControl && (/^(Arrow|Home|End|Enter)/.test(key) || key === ' ')) return;
     if ((key === 'Enter' || key === ' ') && target instanceof HTMLButtonElement) return;
+    if (key !== 'Tab' && key !== 'Shift') this.chooseFocused();
     const tab = /^[1-9]$/.test(key)
       ? document.querySelectorAll<HTMLElement>('[role="tab"]')[Number(key) - 1]
       : undefined;
@@ -53,6 +54,14 @@ export class DebuggerKeyboard {
     else if (!this.bar.press(key)) return;
     if (key !== ' ') this.playback.pause();
     event.preventDefault();
+  }
+
+  /** A key acts on the event or the store that Tab has reached. */
+  private chooseFocused(): void {
+    const { pending, store } = (document.activeElement as HTMLElement).dataset;
+    const id = pending ?? store;
+    if (id !== undefined && id !== this.session.chosen?.id)
+      this.session.choose({ kind: pending === undefined ? 'store' : 'event', id });
   }
 
   /**

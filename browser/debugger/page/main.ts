@@ -78,23 +78,25 @@ class Page {
       return;
     }
     new ResizeObserver(() => this.draw()).observe(byId('picture'));
-    this.keepBranches(run);
+    await this.keepBranches(run);
     this.showProgress();
   }
 
   private showProgress(): void {
     document.querySelector('main')!.ariaBusy = String(this.session.isBusy);
-    this.travel.drawSearch();
+    if (this.session.moment !== undefined) this.travel.drawSearch();
   }
 
-  /** The branches outlast a reload of this tab, also if the page has been written again with other code. */
-  private keepBranches({ testId, seed, variation }: DebuggedRun): void {
+  /** The branches outlast a reload of this tab, as long as the page has the same run. */
+  private async keepBranches({ testId, seed, variation }: DebuggedRun): Promise<void> {
     const key = `typekv-debugger ${JSON.stringify([testId, seed, variation])}`;
     const storage = tabStorage();
     const kept = JSON.parse(storage?.getItem(key) ?? 'null') as KeptBranches | null;
     if (kept !== null && kept.branches.length > 0) {
       this.story.show(false);
       this.session.restore(kept);
+      // Another reload must not store only the branches that are back so far.
+      await this.session.settled;
     }
     addEventListener('pagehide', () => storage?.setItem(key, JSON.stringify(this.session.kept)));
   }

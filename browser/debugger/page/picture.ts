@@ -5,7 +5,6 @@ import { actorsOf } from '#harness/report/report-events';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 
 import { familyOf } from './family';
-import { selectOnFocus } from './focus';
 import { drawHistory } from './history';
 import { type Geometry, type Lane, Lanes, type Place, TEST_LANE } from './lanes';
 import type { PageSession } from './session';
@@ -130,10 +129,9 @@ export class DebuggerPicture {
   private name({ actor, top }: Lane): HTMLElement {
     const { session } = this;
     const isChosen = session.chosen?.kind === 'store' && session.chosen.id === actor;
-    const made = button(actor, { class: 'actor', 'aria-current': `${isChosen}` }, () =>
+    const made = button(actor, { class: 'actor', 'data-store': actor, 'aria-current': `${isChosen}` }, () =>
       session.choose({ kind: 'store', id: actor }),
     );
-    selectOnFocus(made, isChosen, () => session.choose({ kind: 'store', id: actor }));
     made.disabled = !session.moment.stores.some((store) => store.actor === actor);
     made.style.top = `${top + 7}px`;
     return made;
@@ -153,7 +151,9 @@ export class DebuggerPicture {
     const isFirst = session.moment.pending[0] === event;
     const later = Math.max(0, at - session.moment.at) / 1000;
     const text = `${where}${event.summary}${behind > 0 ? ` (+${behind})` : ''}`;
-    const happen = button('', { class: 'happen', title: text }, () => session.take(event.offers[0]!));
+    const happen = button('', { class: 'happen', 'data-pending': id, title: text }, () =>
+      session.take(event.offers[0]!),
+    );
     happen.append(
       element('span', { class: 'what-text' }, isSmall ? 'timer' : text),
       element(
@@ -163,7 +163,6 @@ export class DebuggerPicture {
       ),
     );
     const choose = (): void => session.choose({ kind: 'event', id });
-    selectOnFocus(happen, isChosen, choose);
     const more = button('⋯', { class: 'more', 'aria-label': `Other choices: ${text}`, tabindex: '-1' }, choose);
     return element(
       'div',

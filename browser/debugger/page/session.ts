@@ -57,7 +57,6 @@ export class PageSession {
   /** See `DebuggedRun`. */
   actor: NonNullable<DebuggedRun['actor']> = 'store';
   /** See `Opened`. */
-  isScripted = false;
   firstStep = 0;
   isSearching = false;
   /** The progress of the running search, or the result of the last one. */
@@ -81,7 +80,7 @@ export class PageSession {
     this.actor = run.actor ?? 'store';
     const opened = await this.connection.ask({ kind: 'open', run });
     const { decisions, end, trace, steps } = opened;
-    [this.isScripted, this.firstStep] = [opened.isScripted, opened.firstStep];
+    this.firstStep = opened.firstStep;
     this.branch = { name: 'The run as it was', decisions, trace, steps, end };
     this.branches = [this.branch];
     await this.explain(this.branch);

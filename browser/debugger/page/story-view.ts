@@ -3,6 +3,7 @@ import { byId } from '#browser/report/element';
 import type { Explained } from '#cli/debug/messages';
 import { renderView } from '#harness/report/html/render-view';
 
+import { focusOn } from './focus';
 import type { PageSession } from './session';
 
 /** The story of the current branch's failure. While it is shown, it takes the place of the run and its controls. */
@@ -25,7 +26,7 @@ export class StoryView {
   show(isShown: boolean): void {
     const hadFocus = this.section.contains(document.activeElement);
     this.section.hidden = !isShown;
-    if (hadFocus && !isShown) byId('back').focus({ preventScroll: true });
+    if (hadFocus && !isShown) focusOn(byId('picture'));
   }
 
   draw(): void {

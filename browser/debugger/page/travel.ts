@@ -50,8 +50,8 @@ export class Travel {
   }
 
   drawSearch(): void {
-    const { isScripted, isSearching, searchStatus } = this.session;
-    this.search.hidden = isScripted;
+    const { moment, isSearching, searchStatus } = this.session;
+    this.search.disabled = !moment.allowed.has('run');
     this.search.textContent = isSearching ? 'Stop' : 'Search';
     byId('searched').textContent = searchStatus;
   }

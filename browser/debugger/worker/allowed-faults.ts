@@ -31,10 +31,10 @@ export function isScripted({ method }: DebuggedTest): boolean {
 /** The kinds of decisions that the user can make now. */
 export function allowedIn(test: DebuggedTest, { hasHealed }: Pick<ScenarioContext, 'hasHealed'>): Allowed {
   if (isScripted(test)) return { decisions: new Set(), limit: 'This test is a script: it decides each event itself.' };
-  if (hasHealed)
-    return { decisions: new Set(['run', 'resume', 'restart']), limit: 'The test has ended its faults for good.' };
   // A test with `typekv/lab` injects faults by its own calls, so nobody knows which ones it survives.
   const faults = test.usesLabApi === true ? FAULTS : declaredFaults(test);
+  if (hasHealed && test.usesLabApi !== true)
+    return { decisions: new Set(), limit: 'The test has ended its faults, and now expects an undisturbed run.' };
   if (faults.length === 0) return { decisions: new Set(['run']), limit: 'This test allows no faults.' };
   const decisions = new Set(['run', 'heal', ...faults.flatMap((fault) => fault.decisions)] as const);
   if (faults.length === FAULTS.length) return { decisions };

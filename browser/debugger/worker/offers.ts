@@ -88,6 +88,8 @@ export function storeOffers(
   { nodes, decisions }: Pick<ScenarioContext, 'nodes' | 'decisions'>,
 ): readonly Offer[] {
   const { id: store, actor, isUp, isPaused } = node;
+  // A test waits for the operations of its clients, so their nodes must keep running.
+  if (isClient(store)) return [];
   const down = isUp ? {} : { whyNot: `${actor} is down.` };
   const up = isUp ? { whyNot: `${actor} is up.` } : {};
   const stopped = node.staysDown ? { whyNot: `The test has stopped ${actor} for good.` } : {};

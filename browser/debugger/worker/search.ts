@@ -6,7 +6,7 @@ import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 import type { RunVariation, ScenarioContext } from '#harness/scenario/context';
 
-import type { DebuggedTest } from './allowed-faults';
+import { type DebuggedTest, allowedIn } from './allowed-faults';
 import type { SteppedRunOptions } from './stepped-run';
 
 /**
@@ -87,9 +87,8 @@ async function runOnce(
   let watched: { readonly context: ScenarioContext; readonly decided: DecidedEvents };
   const pace = (): undefined => {
     const next = watched.context.simulation.events + 1;
-    if (next < first || next > step + WINDOW) return;
-    const faults = watched.context.hasHealed ? [] : test.faults;
-    for (const more of otherDecisions(watched.decided, next, faults)) ways.push([...decisions, ...more]);
+    if (next < first || next > step + WINDOW || !allowedIn(test, watched.context).decisions.has('run')) return;
+    for (const more of otherDecisions(watched.decided, next, test.faults)) ways.push([...decisions, ...more]);
   };
   const watch = (context: ScenarioContext, decided: DecidedEvents): void => void (watched = { context, decided });
   const options = {

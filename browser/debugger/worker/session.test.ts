@@ -123,7 +123,7 @@ test('a test offers only the faults that it declares, and none after it has ende
   const [during, after] = [false, true].map((hasHealed) => allowedIn(test, { hasHealed }));
   expect([...during!.decisions]).toEqual(['run', 'heal', 'drop', 'isolate', 'rejoin', 'cut', 'connect']);
   expect(during!.limit).toBe('This test allows only these faults: lost messages, cut links.');
-  expect([...after!.decisions]).toEqual(['run', 'resume', 'restart']);
+  expect([...after!.decisions]).toEqual([]);
 });
 
 test('a test without events is refused: there is nothing to decide', async () => {

@@ -4,7 +4,6 @@ import type {
   DebuggedRun,
   End,
   Explained,
-  Goal,
   Moment,
   NamedFile,
   Opened,
@@ -33,6 +32,7 @@ import { describeDecision, describeDecisions } from './describe-decisions';
 import { elect } from './elect';
 import { endOf } from './end-of';
 import { reportOf } from './explain';
+import { watchFor } from './goals';
 import { ALL_NODES, type ShownNodes, namedMoment, namedTrace, shownNodes } from './node-names';
 import { linkStates, pendingEvents, withOffers } from './offers';
 import { savedTest } from './saved-test';
@@ -96,12 +96,10 @@ export class WorkerSession {
     const run = await this.runWith(decisions, 0, 0);
     await run.runWhile(() => this.mayContinue(run));
     if (run.step === 0) return { kind: 'refused', message: nothingToDecide(test.id, this.endOf(run), this.course) };
-    const kind = { isScripted: isScripted(test) };
-    this.nodes = shownNodes(run.traceFrom(0), kind);
+    this.nodes = shownNodes(run.traceFrom(0), { isScripted: isScripted(test) });
     return {
       kind: 'opened',
       title: test.title,
-      ...kind,
       firstStep: this.nodes.firstStep,
       steps: run.step,
       end: this.endOf(run),
@@ -219,14 +217,8 @@ export class WorkerSession {
   }: Extract<Question, { readonly kind: 'until' }>): Promise<Moment> {
     const run = await this.runWith(decisions, step, Math.min(step, knownSteps));
     const sought = goal.kind === 'actor' ? { ...goal, actor: this.simulatedName(goal.actor, run) } : goal;
-    let requests: readonly string[] = [];
-    await run.runWhile(() => {
-      const before = requests;
-      if (goal.kind === 'request' && run.step >= step) requests = requestsIn(run);
-      if (run.step <= step) return true;
-      const isReached = requests.some((name) => !before.includes(name)) || hasHappened(sought, run.traceFrom(run.step));
-      return !isReached && this.mayContinue(run);
-    });
+    const isReached = watchFor(sought, run, step);
+    await run.runWhile(() => !isReached() && (run.step <= step || this.mayContinue(run)));
     return this.moment(run, UNKNOWN_STEP, knownSteps);
   }
 
@@ -302,6 +294,7 @@ export class WorkerSession {
         lines: linesOf(run.traceFrom(step)),
         ...lastStep,
         ...withOffers(state, decisions),
+        allowed: decisions,
         limit,
         end: result && this.endOf(run),
       },
@@ -311,11 +304,6 @@ export class WorkerSession {
 }
 
 const ENDED: Allowed = { decisions: new Set() };
-
-/** The clients that can send their next request. */
-function requestsIn({ decided }: SteppedRun): readonly string[] {
-  return decided.channels().flatMap(({ name, subject }) => (subject.kind === 'request' ? [name] : []));
-}
 
 function linesOf(events: readonly TraceEvent[]): readonly ActingLine[] {
   return ofKind(events, 'send', 'attempt', 'write', 'reader').flatMap(({ actor, kind, data }): ActingLine[] => {
@@ -333,30 +321,4 @@ function linesOf(events: readonly TraceEvent[]): readonly ActingLine[] {
 function traceAfter(run: SteppedRun, knownSteps: number): readonly StepEvent[] {
   // Step 0 holds what was traced before the first event. Send it only if the page has not received any steps yet.
   return reportEvents(run.traceFrom(knownSteps === 0 ? 0 : knownSteps + 1)) as StepEvent[];
-}
-
-/**
- * The kinds of events that do not count as something happening to a store: routine timers, log lines, and state
- * changes, which other events explain.
- */
-const QUIET: ReadonlySet<string> = new Set(['timer', 'state', 'log']);
-
-/**
- * Whether the events of one step reach a goal. Two goals are not detected here: the end of the run, which stops the run
- * anyway, and a waiting client request, which does not appear in the trace.
- */
-function hasHappened(goal: Goal, events: readonly TraceEvent[]): boolean {
-  switch (goal.kind) {
-    case 'actor':
-      return events.some(({ actor, kind }) => actor === goal.actor && !QUIET.has(kind));
-    case 'leader':
-      return events.some(({ kind, data }) => kind === 'status' && data.role === 'leader');
-    case 'message':
-      return events.some(({ kind, data }) => (kind === 'receive' || kind === 'drop') && data.message === goal.message);
-    case 'answer':
-      return events.some(({ kind }) => kind === 'return');
-    case 'request':
-    case 'end':
-      return false;
-  }
 }

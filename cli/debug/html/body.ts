@@ -42,6 +42,7 @@ ${hasRaft ? ELECTION_KEYS : ''}
 <dt><kbd>1</kbd> … <kbd>${tabs.length}</kbd></dt><dd>${tabs.map(([, label]) => label.toLowerCase()).join(', ')}</dd>
 <dt><kbd>t</kbd></dt><dd>the timeline instead of the ${node}s, or back</dd>
 <dt><kbd>s</kbd></dt><dd>save the run, to grade it again</dd>
+<dt><kbd>Esc</kbd></dt><dd>stop the search</dd>
 <dt><kbd>?</kbd></dt><dd>this help</dd>
 </dl>`;
 

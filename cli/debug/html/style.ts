@@ -46,6 +46,7 @@ header pre { max-height: 30vh; margin: 6px 0 0; overflow: auto; white-space: pre
 
 /* The bar at the bottom may become higher without moving the picture. */
 main { display: flex; flex: 1; min-height: 0; margin-bottom: 48px; }
+[tabindex='-1']:not(button):focus-visible { outline: none; }
 #picture { position: relative; flex: 1; min-width: 0; overflow: hidden auto; background: var(--stage); }
 #views { display: flex; gap: 6px; align-items: start; padding: 6px 12px 0; font-size: 13px; }
 #views :is(button, select) { max-width: 100%; min-height: 28px; padding-block: 0; }

@@ -22,8 +22,8 @@ export class NodeDecisions implements DecisionEffects {
   private readonly cuts = new Map<string, () => void>();
   /** The stores that the user has cut off, until one of their links is connected again. */
   readonly isolated = new Set<Address>();
-  /** The nodes that the user has paused. */
-  private readonly paused = new Set<SimulatedNode<unknown>>();
+  /** The nodes that the user has paused or crashed. */
+  private readonly stopped = new Set<SimulatedNode<unknown>>();
 
   constructor(private readonly environment: DecisionEnvironment) {}
 
@@ -58,13 +58,16 @@ export class NodeDecisions implements DecisionEffects {
     else if (decision.do === 'isolate') this.isolate(decision.store);
     else if (decision.do === 'rejoin') this.rejoin(decision.store, decision.except ?? []);
     else node[decision.do]();
-    if (decision.do === 'pause') this.paused.add(node);
+    if (decision.do === 'pause' || decision.do === 'crash') this.stopped.add(node);
   }
 
-  /** Called when the test ends its faults. It also ends the user's crashes and cuts, but knows nothing of pauses. */
-  endPauses(): void {
-    for (const node of this.paused) if (node.isPaused) node.resume();
-    this.paused.clear();
+  /** Called when the test ends its faults. It ends all cuts, but restarts only the nodes that it would crash itself. */
+  endStops(): void {
+    for (const node of this.stopped) {
+      if (node.isPaused) node.resume();
+      node.restart();
+    }
+    this.stopped.clear();
   }
 
   private isolate(store: Address): void {

@@ -5,7 +5,6 @@ import { renderScene } from '#harness/report/story/html/render-story';
 import { ACTORS_MAX } from '#harness/report/story/story';
 
 import { momentStory } from './moment-story';
-import { selectOnFocus } from '../focus';
 import type { PageSession } from '../session';
 import { CELLS_MAX, type LogWindow, lastIndex } from './store-boxes';
 
@@ -55,12 +54,10 @@ export class StoresView {
   private makeSelectable(box: HTMLElement, actor: string): void {
     const { session } = this;
     if (!session.moment.stores.some((store) => store.actor === actor)) return;
-    const isChosen = session.chosenStore?.actor === actor;
-    const choose = (): void => session.choose({ kind: 'store', id: actor });
-    const name = element('button', { type: 'button', class: 'actor', 'aria-current': `${isChosen}` }, actor);
-    box.querySelector('b')!.replaceChildren(name);
-    box.addEventListener('click', choose);
-    selectOnFocus(name, isChosen, choose);
+    const current = `${session.chosenStore?.actor === actor}`;
+    const attributes = { type: 'button', class: 'actor', 'data-store': actor, 'aria-current': current };
+    box.querySelector('b')!.replaceChildren(element('button', attributes, actor));
+    box.addEventListener('click', () => session.choose({ kind: 'store', id: actor }));
   }
 
   /** Chooses the region and the indexes to show, and updates their controls. `undefined` if the run has no Raft. */
