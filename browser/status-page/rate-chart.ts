@@ -42,7 +42,7 @@ export class RateChart {
     const points = this.rates
       .map(({ at, requests }) => `${x(at)},${HEIGHT - (requests / most) * (HEIGHT - TOP)}`)
       .join(' ');
-    const marks = activities.filter(({ kind, at }) => MARKED.includes(kind) && latest.at - at <= SHOWN_MS);
+    const marks = activities.filter(({ kind, at }) => MARKED.includes(kind) && at >= this.rates[0]!.at);
     this.svg.replaceChildren(
       shape('polygon', { class: 'area', points: `${x(this.rates[0]!.at)},${HEIGHT} ${points} ${WIDTH},${HEIGHT}` }),
       shape('polyline', { class: 'line', points }),

@@ -2,7 +2,8 @@ import { EDITION } from '#grader/catalogue/course';
 import { type BrokenSolution, breakReference } from '#grader/run/testing/broken-solution';
 import { type Selection, select } from '#grader/run/plan/plan';
 
-import { withFailingRun } from './failing-run';
+import { debuggedRun } from './debugged-run';
+import { asInGrade, withFailingRun } from './failing-run';
 
 let solution: BrokenSolution;
 beforeAll(
@@ -20,4 +21,11 @@ test('without a seed, the run is the failure that a grade shows first', async ()
 test('if every test passes, the selection stays as it was', async () => {
   const selection = select({ parts: ['lab1'], test: 'put-then-get' }, EDITION);
   expect(await withFailingRun(selection, solution.folder)).toBe(selection);
+});
+
+test('a test that only calls functions is refused, with the command for a breakpoint', async () => {
+  const selection = select({ parts: ['lab2ab'], test: 'log-functions', seed: 1 }, EDITION);
+  await expect(asInGrade(debuggedRun(selection, 'reference'), selection, 'reference')).rejects.toThrow(
+    'npx typekv grade lab2ab --test log-functions --seed 1 --solution reference --in-process',
+  );
 });

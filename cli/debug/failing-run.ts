@@ -1,8 +1,10 @@
 import { findNext, runAlone } from '#cli/next/find-next';
 import { printError } from '#cli/print';
+import { replayCommand } from '#grader/run/explain/replay-command';
 import type { PlannedTest, Selection } from '#grader/run/plan/plan';
 import { findSolution } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
+import { UsageError } from '#grader/usage-error';
 
 import type { DebuggedRun } from './messages';
 
@@ -41,15 +43,23 @@ export async function withFailingRun(selection: Selection, solutionName: string)
   };
 }
 
-/** If the run fails, replaces it with the one that a grade shows: the shrunk run, with the guess about its cause. */
+/**
+ * If the run fails, replaces it with the one that a grade shows: the shrunk run, with the guess about its cause.
+ * @throws UsageError if the test has no events
+ */
 export async function asInGrade(run: DebuggedRun, selection: Selection, solutionName: string): Promise<DebuggedRun> {
   const { course, tests, assumed } = selection;
   const plan = { ...tests.find(({ test }) => test.id === run.testId)!, seeds: 1 };
-  const { explanation, guess } = await runAlone(plan, {
-    course,
-    solution: findSolution(solutionName, course),
-    assumed,
-  });
+  const code = { course, solution: findSolution(solutionName, course), assumed };
+  const graded = await runAlone(plan, code);
+  const { explanation, guess } = graded;
+  // Code that does not load, or throws at once, has no events either. The page then says why.
+  if (graded.runOf(run.seed)?.events === 0 && ['pass', 'violation'].includes(graded.verdict()))
+    throw new UsageError(
+      `${run.testId} only calls functions of the solution, so there is nothing to decide. If it fails, its report ` +
+        'shows each call. To stop in your code, set a breakpoint, and run:\n  ' +
+        `${replayCommand({ kind: 'seed', testId: run.testId, seed: run.seed }, code)} --in-process`,
+    );
   if (explanation === undefined) return run;
   if (explanation.isShrunk === true) printError('The page has the shrunk run, which a grade shows for this seed.');
   return { ...run, seed: explanation.seed, variation: explanation.variation, guess };

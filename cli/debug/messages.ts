@@ -321,6 +321,8 @@ export interface Searched {
   readonly states: number;
   /** The search has tried all runs with up to this many additional decisions. */
   readonly depth: number;
+  /** Whether no run was left to try. */
+  readonly isExhaustive?: boolean;
   /** The shortest way to a violation: the whole list of decisions, and the step at which the run ends. */
   readonly found?: { readonly decisions: readonly DecisionAt[]; readonly step: number; readonly end: End };
 }

@@ -190,6 +190,9 @@ describeInBrowser('the page of typekv debug', () => {
     await click('Open the run');
     await press('Backspace');
     await press('[');
+    const position = Number(await page.inputValue('#step'));
+    await press('Enter');
+    expect(Number(await page.inputValue('#step'))).toBe(position + 1);
     await click('store 1');
     await click('Crash, lose unsynced writes');
     await click('the end');
@@ -230,9 +233,11 @@ describeInBrowser('the page of typekv debug', () => {
       const buttons = page.locator(':is(#choice, #picture, #pending) button:visible:enabled:not([aria-disabled=true])');
       if (typeof move === 'number') await buttons.nth(move % (await buttons.count())).focus();
       // The last message is mostly not the selected one.
-      const message = page.locator('#pending .happen[title^="node"][title*="→ node"]').last();
-      const route = move === 'x' && (await message.count()) > 0 ? (await message.innerText()).split(':')[0] : undefined;
-      if (route !== undefined) await message.focus();
+      const message = page.locator('.happen[data-pending^="store"][data-pending*="→ store"]').last();
+      for (let i = 0; move === 'x' && i < 30 && (await message.count()) === 0; i++) await press('n');
+      const isDropped = move === 'x' && (await message.count()) > 0;
+      const route = isDropped ? (await message.getAttribute('data-pending'))!.replaceAll('store', 'node') : undefined;
+      if (isDropped) await message.focus();
       await press(typeof move === 'number' ? 'Enter' : move);
       if (route === undefined) continue;
       expect(await page.innerText('.happened')).toMatch(new RegExp(`^You have decided: ${route}, .*, is lost\\.`));

@@ -38,7 +38,7 @@ export class DebuggerKeyboard {
   private handle(event: KeyboardEvent): void {
     if (event.ctrlKey || event.metaKey || event.altKey || document.querySelector('dialog[open]') !== null) return;
     // The story hides the run, so a key must not change the run.
-    if (!document.getElementById('story')!.hidden) return;
+    if (!document.getElementById('story')!.hidden || this.session.moment === undefined) return;
     const { target, key } = event;
     const isControl =
       target instanceof Element && target.closest('input, select, summary, [role="tab"], [role="tabpanel"]') !== null;

@@ -66,7 +66,7 @@ class Page {
     byId('test').textContent = run.testId;
     try {
       await this.session.open(run, ({ title, trace, steps }, explained) => {
-        byId('title').textContent = title;
+        byId('title').textContent = explained?.view.title ?? title;
         this.story.show(explained !== undefined);
         this.marks.read(trace);
         // A passing run opens where its stores are ready.
@@ -77,6 +77,7 @@ class Page {
       this.say((error as Error).message, Infinity);
       return;
     }
+    byId('travel').inert = false;
     new ResizeObserver(() => this.draw()).observe(byId('picture'));
     await this.keepBranches(run);
     this.showProgress();

@@ -259,13 +259,14 @@ export class PageSession {
       };
       this.isSearching = true;
       showStatus('starting …');
-      const { runs, states, depth, found } = await this.connection
+      const { runs, states, depth, isExhaustive, found } = await this.connection
         .ask({ kind: 'search', step, decisions: known, maxRuns: SEARCH_RUNS_MAX }, (done) =>
           showStatus(`${quantity(done, 'run')} …`),
         )
         .finally(() => (this.isSearching = false));
       const tried = `${quantity(runs, 'run')}, ${states} of them different`;
       if (found === undefined) {
+        if (runs === 1 && isExhaustive) return showStatus('the next events can happen in only one order.');
         const covered = depth === 0 ? '' : ` These include all runs with ${quantity(depth, 'more decision')}.`;
         return showStatus(`no violation in ${tried}.${covered}`);
       }
@@ -334,7 +335,7 @@ export class PageSession {
   /** Queues a user action. The actions run one at a time, because each starts from the result of the previous one. */
   private move(work: () => Promise<void>): void {
     this.stopSearch();
-    if (this.waiting >= WAITING_MAX) return;
+    if (this.waiting >= WAITING_MAX || this.moment === undefined) return;
     this.waiting++;
     this.view.progressed();
     this.work = this.work

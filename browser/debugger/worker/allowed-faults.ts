@@ -35,7 +35,7 @@ export function allowedIn(test: DebuggedTest, { hasHealed }: Pick<ScenarioContex
   const faults = test.usesLabApi === true ? FAULTS : declaredFaults(test);
   if (hasHealed && test.usesLabApi !== true)
     return { decisions: new Set(), limit: 'The test has ended its faults, and now expects an undisturbed run.' };
-  if (faults.length === 0) return { decisions: new Set(['run']), limit: 'This test allows no faults.' };
+  if (faults.length === 0) return { decisions: new Set(['run']), limit: 'This test allows no faults besides its own.' };
   const decisions = new Set(['run', 'heal', ...faults.flatMap((fault) => fault.decisions)] as const);
   if (faults.length === FAULTS.length) return { decisions };
   return { decisions, limit: `This test allows only these faults: ${faults.map(({ name }) => name).join(', ')}.` };

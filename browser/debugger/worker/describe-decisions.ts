@@ -1,6 +1,5 @@
 import { type NodeNames, withNames } from '#harness/trace/renamed';
-import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
-import { actorName } from '#harness/simulation/address';
+import { type Decision, type DecisionAt, describeFault } from '#harness/simulation/decisions/decision';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 
 import { pendingEvents } from './offers';
@@ -29,29 +28,9 @@ export async function describeDecisions(
 
 const EVENT_ENDS = { run: 'is next', drop: 'is lost', duplicate: 'arrives twice', delay: 'is late' } as const;
 
-const STORE_ENDS = {
-  restart: 'restarts',
-  pause: 'is paused',
-  resume: 'resumes',
-  isolate: 'is cut off from the others',
-  rejoin: 'is connected again',
-} as const;
-
 /** What a decision does if it is made now. */
 export function describeDecision(decision: Decision, run: SteppedRun, names: NodeNames): string {
-  const name = (address: number): string => withNames(actorName(address), names);
-  if (decision.do === 'heal') return 'all faults end';
-  if ('event' in decision) {
-    const event = pendingEvents(run.decided).find(({ id }) => id === decision.event);
-    const channel = withNames(decision.event, names);
-    return `${channel}, ${event?.summary ?? 'which does not wait'}, ${EVENT_ENDS[decision.do]}`;
-  }
-  if ('from' in decision)
-    return (
-      `the link from ${name(decision.from)} to ${name(decision.to)} is ` +
-      `${decision.do === 'cut' ? 'cut' : 'connected'}`
-    );
-  const store = name(decision.store);
-  if (decision.do !== 'crash') return `${store} ${STORE_ENDS[decision.do]}`;
-  return `${store} loses its power, and ${decision.unsynced === 'lost' ? 'loses' : 'keeps'} its unsynced writes`;
+  if (!('event' in decision)) return describeFault(decision, names);
+  const event = pendingEvents(run.decided).find(({ id }) => id === decision.event);
+  return `${withNames(decision.event, names)}, ${event?.summary ?? 'which does not wait'}, ${EVENT_ENDS[decision.do]}`;
 }

@@ -71,7 +71,7 @@ export async function search(options: SearchOptions): Promise<Searched> {
     }
     round = next;
   }
-  return { kind: 'searched', runs, states: hashes.size, depth: depth - 1 };
+  return { kind: 'searched', runs, states: hashes.size, depth: depth - 1, isExhaustive: true };
 }
 
 /**

@@ -126,15 +126,6 @@ test('a test offers only the faults that it declares, and none after it has ende
   expect([...after!.decisions]).toEqual([]);
 });
 
-test('a test without events is refused: there is nothing to decide', async () => {
-  const test = { id: 'calls', title: 'calls', faults: [], run: () => Promise.resolve() };
-  const session = new WorkerSession({ course: EDITION, folders: {}, test, code: codeOf(), seed: 1, variation: {} });
-  expect(await session.open()).toMatchObject({
-    kind: 'refused',
-    message: expect.stringContaining('only calls functions'),
-  });
-});
-
 test.each(['lab2ac/free-run-5-1', 'lab2b/everything'])('if %s fails at its start, it says why', async (id) => {
   const test = {
     id,
@@ -143,6 +134,6 @@ test.each(['lab2ac/free-run-5-1', 'lab2b/everything'])('if %s fails at its start
     run: () => Promise.reject(new NotImplemented('lab2a: becomeFollower')),
   };
   const session = new WorkerSession({ course: EDITION, folders: {}, test, code: codeOf(), seed: 1, variation: {} });
-  const message = 'The run failed before its first event: not implemented yet: lab2a: becomeFollower';
+  const message = 'The run has ended before its first event. not implemented yet: lab2a: becomeFollower';
   expect(await session.open()).toEqual({ kind: 'refused', message });
 });

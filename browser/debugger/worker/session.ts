@@ -13,7 +13,6 @@ import type {
   StepEvent,
 } from '#cli/debug/messages';
 import type { Course } from '#grader/catalogue/course';
-import { optionsToFind } from '#grader/catalogue/extra-tests';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
 import type { ExplainTask } from '#grader/worker/task';
 import { failureView } from '#harness/report/failure-view';
@@ -57,21 +56,6 @@ type LastStep = Pick<Moment, 'before' | 'effects'>;
 
 const UNKNOWN_STEP: LastStep = { before: [], effects: [] };
 
-function nothingToDecide(id: string, end: End, course: Course): string {
-  // A free run (stores and clients without a test script) is not graded, so the message must not suggest `grade`. If
-  // such a run has no events, it failed at its start. So did a test whose code does not load, or throws.
-  if (id.includes('/free-run-') || end.verdict === 'crash' || end.verdict === 'unknown')
-    return `The run failed before its first event: ${end.message}`;
-  const [part, name] = id.split('/');
-  const options = optionsToFind(id, course) ?? [];
-  const command = ['npx typekv grade', part, '--test', name, ...options, '--seed 1 --in-process'];
-  return (
-    'This test only calls functions of the solution, so there is nothing to decide. ' +
-    'If it fails, its report shows each call. ' +
-    `To stop in your code, set a breakpoint, and run: ${command.join(' ')}`
-  );
-}
-
 /** Handles the page's requests about one test, one at a time. */
 export class WorkerSession {
   private run: SteppedRun | undefined;
@@ -95,7 +79,8 @@ export class WorkerSession {
     const decisions = variation.decisions ?? [];
     const run = await this.runWith(decisions, 0, 0);
     await run.runWhile(() => this.mayContinue(run));
-    if (run.step === 0) return { kind: 'refused', message: nothingToDecide(test.id, this.endOf(run), this.course) };
+    if (run.step === 0)
+      return { kind: 'refused', message: `The run has ended before its first event. ${this.endOf(run).message}` };
     this.nodes = shownNodes(run.traceFrom(0), { isScripted: isScripted(test) });
     return {
       kind: 'opened',

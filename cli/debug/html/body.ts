@@ -65,7 +65,7 @@ export const body = (subject: Subject): string => `<header>
 Go through its events, look at the state after each, and decide what happens next.</p>
   <div id="story-steps"></div>
 </section>
-<nav id="travel" aria-label="The position in the run">
+<nav id="travel" aria-label="The position in the run" inert>
   <button type="button" id="back" title="Backspace">← Back</button>
   <button type="button" id="play" class="main" title="Space">Play</button>
   <button type="button" id="next" title="n: the next event of this branch">Next →</button>

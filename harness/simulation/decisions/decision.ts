@@ -1,4 +1,5 @@
-import type { Address } from '#harness/simulation/address';
+import { type Address, actorName } from '#harness/simulation/address';
+import { type NodeNames, withNames } from '#harness/trace/renamed';
 
 /**
  * A step that the user of the debugger chooses: the next event to run, or a fault. Decisions are limited to what a real
@@ -31,3 +32,22 @@ export type Decision =
  * pending event runs.
  */
 export type DecisionAt = Decision & { readonly step: number };
+
+const STORE_ENDS = {
+  restart: 'restarts',
+  pause: 'is paused',
+  resume: 'resumes',
+  isolate: 'is cut off from the others',
+  rejoin: 'is connected again',
+} as const;
+
+/** What a decision does that is about no single event: `store 2 is paused`. */
+export function describeFault(decision: Exclude<Decision, { readonly event: string }>, names: NodeNames): string {
+  const name = (address: Address): string => withNames(actorName(address), names);
+  if (decision.do === 'heal') return 'all faults end';
+  if ('from' in decision)
+    return `the link from ${name(decision.from)} to ${name(decision.to)} is ${decision.do === 'cut' ? 'cut' : 'connected'}`;
+  const store = name(decision.store);
+  if (decision.do !== 'crash') return `${store} ${STORE_ENDS[decision.do]}`;
+  return `${store} loses its power, and ${decision.unsynced === 'lost' ? 'loses' : 'keeps'} its unsynced writes`;
+}

@@ -1,10 +1,11 @@
-import type { Decision } from '#harness/simulation/decisions/decision';
+import { type Decision, describeFault } from '#harness/simulation/decisions/decision';
 import type { DecisionEffects } from '#harness/simulation/decisions/decided-events';
 import type { ScheduledEvent } from '#harness/simulation/event-queue';
 import type { Address } from '#harness/simulation/address';
 import type { Flight, SimulatedNetwork } from '#harness/simulation/network/simulated-network';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { type Simulation, toMicroseconds } from '#harness/simulation/simulation';
+import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 
 export interface DecisionEnvironment {
   readonly simulation: Simulation;
@@ -46,6 +47,10 @@ export class NodeDecisions implements DecisionEffects {
   }
 
   apply(decision: Parameters<DecisionEffects['apply']>[0]): void {
+    const { simulation } = this.environment;
+    // Many decisions can have the same virtual time, so only a note has the right place in a story.
+    if (['cut', 'connect', 'isolate', 'rejoin'].includes(decision.do))
+      simulation.note(SIMULATION_ACTOR, 'fault', () => ({ what: describeFault(decision, simulation.names) }));
     if (decision.do === 'heal') this.heal();
     else if ('from' in decision) this[decision.do](decision.from, decision.to);
     else this.applyToNode(decision);

@@ -74,7 +74,9 @@ function stateTable({ stores, before }: StatesShown, roleTitle: string): HTMLEle
 const NOT_LISTED: ReadonlySet<string> = new Set(['state', 'subject']);
 
 function happened({ recent: { run, lastStep }, end, lines: actingLines, effects }: StatesShown): HTMLElement {
-  const shown = lastStep.filter((index) => !NOT_LISTED.has(run.report.events[index]!.kind));
+  // The note of a fault would repeat an effect.
+  const isListed = (kind: string): boolean => !NOT_LISTED.has(kind) && (kind !== 'fault' || effects.length === 0);
+  const shown = lastStep.filter((index) => isListed(run.report.events[index]!.kind));
   const lines = shown.map((index) => {
     const event = run.report.events[index] as StepEvent;
     // Keep the item for the end of the run short: the full failure message is already at the top of the page.

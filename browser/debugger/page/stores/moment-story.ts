@@ -143,6 +143,7 @@ function messagesAt(trace: readonly StepEvent[], step: number): StoryMessage[] {
   const sends = ofKind(past, 'send');
 
   const messages: StoryMessage[] = [];
+  let leftOut = 0;
   for (const number of messageNumbers) {
     const sent = sends.findLast(({ data }) => data.message === number);
     if (sent === undefined) continue;
@@ -150,8 +151,11 @@ function messagesAt(trace: readonly StepEvent[], step: number): StoryMessage[] {
     const isLost = eventsOfStep.some(({ kind, data }) => kind === 'drop' && data.message === number);
     const message: StoryMessage = { from: sent.actor, to: sent.data.to, label, is: isLost ? 'lost' : undefined };
     // The picture draws a bundle of messages as one arrow, and has room for only a few arrows.
-    if (bundleMessages([...messages, message]).length > MESSAGES_MAX) break;
-    messages.push(message);
+    if (leftOut > 0 || bundleMessages([...messages, message]).length > MESSAGES_MAX) leftOut++;
+    else messages.push(message);
   }
-  return messages;
+  if (leftOut === 0) return messages;
+  // Messages with the same label may share an arrow, so all of them get the count.
+  const last = messages.at(-1)!.label;
+  return messages.map((one) => (one.label === last ? { ...one, label: `(${leftOut} more in State) ${last}` } : one));
 }
