@@ -153,7 +153,8 @@ describeInBrowser('the report page', () => {
     await page.getByText('Raw trace', { exact: true }).click();
     await press(page, 'ArrowUp', 'ArrowLeft', 'Home');
     expect(await counter(page).textContent()).toBe('event 783 of 783');
-    await page.waitForFunction('scrollY === 0');
+    // The page's content security policy forbids the `eval` with which `waitForFunction` polls.
+    while ((await page.evaluate('scrollY')) !== 0) await settle(page);
     await page.locator('#canvas').click({ position: { x: 200, y: 5 } });
     await press(page, 'Home');
     expect(await counter(page).textContent()).toBe('event 1 of 783');
