@@ -1,5 +1,6 @@
 import { format } from 'node:util';
 
+import { watchMethods } from '#harness/simulation/changes/watch';
 import type { TraceEvent } from '#harness/trace/trace';
 import { makeBuffer } from '#harness/workers/loader/node-api/buffer';
 import { makeConsole } from '#harness/workers/loader/node-api/console';
@@ -65,6 +66,8 @@ test.each(Object.entries(WRAPPERS))('bytes deep in %s are shown as text', (_, wr
 });
 
 test('a value without hidden bytes is printed as in Node, and no getter is called', () => {
+  // Once anything is watched, the console also searches each value for watchers.
+  watchMethods([], () => undefined);
   const cycle: Record<string, unknown> = { key: bytesOf('k'), deep: nested(1, 5) };
   cycle['self'] = cycle;
   const getter = jest.fn(() => bytesOf('k'));

@@ -108,14 +108,25 @@ function isWatchedWithin(value: unknown, depth: number): boolean {
 }
 
 function emptyLike(value: object): object {
-  if (value instanceof Map) return new Map();
-  if (value instanceof Set) return new Set();
+  if (isReal(Map, value)) return new Map();
+  if (isReal(Set, value)) return new Set();
   return Array.isArray(value) ? [] : {};
 }
 
 function entries(value: object): [unknown, unknown][] {
-  if (value instanceof Map) return [...Map.prototype.entries.call(value)];
-  return value instanceof Set ? [...Set.prototype.entries.call(value)] : [];
+  if (isReal(Map, value)) return [...Map.prototype.entries.call(value)];
+  return isReal(Set, value) ? [...Set.prototype.entries.call(value)] : [];
+}
+
+/** An object can inherit from a collection without being one. The collection's methods then throw. */
+function isReal(collection: typeof Map | typeof Set, value: object): boolean {
+  if (!(value instanceof collection)) return false;
+  try {
+    collection.prototype.has.call(value, undefined);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function isObject(value: unknown): value is object {
