@@ -147,7 +147,7 @@ export const same = (expected, found) => check('Requests', { what: 'it', expecte
   ]);
 });
 
-test('jest loads the TypeScript file that a grade loads, and refuses the other files that a grade refuses', async () => {
+test('jest loads the TypeScript file that a grade loads, and refuses the files that a grade refuses', async () => {
   const preset = JSON.stringify(join(PROJECT_ROOT, 'harness', 'typescript', 'jest-preset.js'));
   const folder = join(project, 'stale');
   const imports = ['./helper', './helper.js', '../lab1/helper.js', '#labs/lab1/helper.js', './keys', '#labs/lab1/keys'];

@@ -224,7 +224,7 @@ describeInBrowser('the page of typekv debug', () => {
     expect(await box('store 2')).toContain('cut off');
   });
 
-  test('after random moves and keys, a key has hit what had the focus, and the saved run is the one on screen', async () => {
+  test('in random moves, a key hits what has the focus, and the saved run is the one on screen', async () => {
     await debug('reference', 'lab2ac', '--stores', '3', '--clients', '1');
     const keys = 'Tab Tab Shift+Tab ArrowDown ArrowLeft ArrowRight Backspace n n x x d l c r p i h e u t'.split(' ');
     const moves = fc.noBias(fc.oneof({ arbitrary: fc.constantFrom(...keys), weight: 3 }, fc.nat()));

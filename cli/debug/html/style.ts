@@ -32,7 +32,8 @@ header pre { max-height: 30vh; margin: 6px 0 0; overflow: auto; white-space: pre
   padding: 14px var(--gutter) 24px; }
 #story > p { color: var(--soft); }
 #to-run { margin-right: 8px; padding: 6px 16px; }
-#story:not([hidden]) ~ :is(#travel, #searched, main, #choice), body:has(#story:not([hidden])) #to-story { display: none; }
+#story:not([hidden]) ~ :is(#travel, #searched, main, #choice), body:has(#story:not([hidden])) #to-story {
+  display: none; }
 
 #travel { display: flex; gap: 6px; align-items: center; padding: 6px 20px; border-bottom: 1px solid var(--line); }
 .slider { position: relative; flex: 1; min-width: 120px; }

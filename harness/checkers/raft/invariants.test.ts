@@ -416,7 +416,8 @@ describe('persisted before sent', () => {
     const message = makeMessage(MessageType.MsgHeartbeat, 2, { from: 1, term: 4 });
     const ofSplit = { ...durable, split: SPLIT };
     expect(() => checkPersisted(message, { term: 4, vote: 2, matchTerm: undefined }, ofSplit)).toThrow(
-      /the durable term is 3\. That term was written by the split in entry 9 of region 7, which has created the sender's peer\./,
+      'the durable term is 3. That term was written by the split in entry 9 of region 7, ' +
+        "which has created the sender's peer.",
     );
   });
 

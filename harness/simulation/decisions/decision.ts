@@ -45,8 +45,10 @@ const STORE_ENDS = {
 export function describeFault(decision: Exclude<Decision, { readonly event: string }>, names: NodeNames): string {
   const name = (address: Address): string => withNames(actorName(address), names);
   if (decision.do === 'heal') return 'all faults end';
-  if ('from' in decision)
-    return `the link from ${name(decision.from)} to ${name(decision.to)} is ${decision.do === 'cut' ? 'cut' : 'connected'}`;
+  if ('from' in decision) {
+    const state = decision.do === 'cut' ? 'cut' : 'connected';
+    return `the link from ${name(decision.from)} to ${name(decision.to)} is ${state}`;
+  }
   const store = name(decision.store);
   if (decision.do !== 'crash') return `${store} ${STORE_ENDS[decision.do]}`;
   return `${store} loses its power, and ${decision.unsynced === 'lost' ? 'loses' : 'keeps'} its unsynced writes`;
