@@ -26,9 +26,10 @@ export function adviceFor(status: ClusterStatus, options: AdviceOptions = {}): s
   const { record = readClusterFile(directory), isRunning = true, isDisturbed = false, code } = options;
   if (record === undefined || status.isStopping) return [];
   const diagnosis = diagnose(situationOf(status, record));
+  const isExplained = isDisturbed || stores.some(({ isStarting, isPaused }) => isStarting ?? isPaused);
   return [
     ...describeDiagnosis(diagnosis, { directory, record, stores, isRunning, code }),
-    ...(isDisturbed || stores.some(({ isStarting }) => isStarting) ? [] : hintsAboutCode(status, record, diagnosis)),
+    ...(isExplained ? [] : hintsAboutCode(status, record, diagnosis)),
   ];
 }
 

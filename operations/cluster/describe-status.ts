@@ -67,8 +67,9 @@ function rowOf(store: StoreStatus, condition: StoreCondition, status: ClusterSta
   return [String(id), address ?? '-', String(process ?? '-'), state, ...counts];
 }
 
-function problemOf({ id, state, process, answers, problem, isStarting }: StoreStatus): string[] {
+function problemOf({ id, state, process, answers, problem, isStarting, isPaused }: StoreStatus): string[] {
   if (isStarting) return [];
+  if (isPaused) return [`store ${id} is paused. Resume it on the status page.`];
   if (state === 'down') return [problem?.message ?? `store ${id} is down.`];
   return process !== null && answers === false
     ? [`store ${id} does not answer: it is paused, busy, or in an endless loop.`]

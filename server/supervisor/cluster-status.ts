@@ -54,6 +54,8 @@ export interface StoreStatus {
   readonly isStarting?: true | undefined;
   /** Present only in the ten seconds after its process has started or resumed. */
   readonly hasJustReturned?: true | undefined;
+  /** Present only while the status page has paused its process. A pause by `kill -STOP` is not known. */
+  readonly isPaused?: true | undefined;
   /** Whether the store has answered. A paused store is `up`, and does not. */
   readonly answers: boolean;
   /**
@@ -150,6 +152,8 @@ export interface KnownStore {
   readonly isElsewhere?: boolean;
   /** See `StoreStatus`. Default: false. */
   readonly isStarting?: boolean;
+  /** See `StoreStatus`. Default: false. */
+  readonly isPaused?: boolean | undefined;
   readonly problem?: StoreProblem | undefined;
 }
 
@@ -164,7 +168,7 @@ export function clusterStatus(directory: string, replicas: number, known: readon
   const machineOf = machinesOf(
     known.map(({ id, address }) => records.get(id) ?? { id, address: address ?? '', state: StoreState.Up }),
   );
-  const stores = known.map(({ id, address, process: pid, inspection, problem, isStarting }) => ({
+  const stores = known.map(({ id, address, process: pid, inspection, problem, isStarting, isPaused }) => ({
     id,
     address,
     machine: address === null ? null : machineOf(id),
@@ -172,6 +176,7 @@ export function clusterStatus(directory: string, replicas: number, known: readon
     state: stateOf(address, pid !== undefined || witnesses.get(id) !== undefined, records.get(id)?.state),
     isStarting: isStarting || undefined,
     hasJustReturned: returned.has(id) || undefined,
+    isPaused: (isPaused && pid !== undefined && !answering.has(id)) || undefined,
     answers: answering.has(id),
     heardBy: witnesses.get(id),
     snapshotBytes: inspection?.snapshotBytes ?? 0,

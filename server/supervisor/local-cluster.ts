@@ -277,6 +277,7 @@ export class LocalCluster {
       address: this.addresses.get(id) ?? null,
       process: pidOf(id),
       isStarting: this.starting.has(id),
+      isPaused: this.processes.get(id)?.isPaused,
       problem: this.problems.get(id),
     }));
     return [...own, ...this.others.all()].sort((left, right) => left.id - right.id);

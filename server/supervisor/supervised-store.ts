@@ -68,6 +68,8 @@ const STOP_MS = 5_000;
 export class StoreProcess {
   /** Completes when the process has ended. */
   readonly ended: Promise<StoreEnd>;
+  /** Whether `pause` was called, and `resume` not yet. */
+  isPaused = false;
   private readonly child: ChildProcess;
   private readonly started: Promise<void>;
   private hasStarted = false;
@@ -168,11 +170,13 @@ export class StoreProcess {
     if (reason !== undefined)
       throw new ClusterError(`A store cannot be paused here: ${reason}. Kill and restart it instead.`);
     this.system.pause(this.child);
+    this.isPaused = true;
   }
 
   /** Does nothing if the process is not paused. */
   resume(): void {
     this.system.resume(this.child);
+    this.isPaused = false;
   }
 
   /**

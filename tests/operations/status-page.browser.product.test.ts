@@ -124,8 +124,21 @@ describeInBrowser('the status page', () => {
     await press('Pause store 2');
     await untilState(2, 'does not answer');
     expect(await page.evaluate('document.activeElement.ariaLabel')).toBe('Resume store 2');
+    expect(await cluster('status')).toContain('store 2 is paused. Resume it on the status page.');
     await press('Resume store 2');
     await untilState(2, 'up');
+    expect(await cluster('status')).not.toContain('paused');
+  });
+
+  test("the chart's marks cross none of its labels", async () => {
+    const chart = (await page.locator('#rates svg:has(.mark)').boundingBox())!;
+    const labels = await Promise.all(
+      (await page.locator('#rates p:visible').all()).map((label) => label.boundingBox()),
+    );
+    const isOutside = labels.map(
+      (label) => label!.y + label!.height <= chart.y + 1 || label!.y >= chart.y + chart.height - 1,
+    );
+    expect(isOutside).toEqual([true, true, true, true]);
   });
 
   test('a button makes load until it is stopped, and the page fits a projector of 720 lines', async () => {

@@ -2,9 +2,9 @@ import { MetricsCollector } from '#server/store-process/store-metrics';
 
 import { hasDisturbance, processState } from './page-state';
 
-test('a paused store and a recent kill explain a missing leader, so the page does not blame the code', () => {
+test('a recent pause or kill explains a missing leader, so the page does not blame the code', () => {
   const after = (kind: 'paused' | 'killed', nowMs: number): boolean => hasDisturbance([{ kind, at: 0 }], nowMs);
-  expect([after('paused', 60_000), after('killed', 1_000), after('killed', 60_000)]).toEqual([true, true, false]);
+  expect([after('paused', 1_000), after('killed', 1_000), after('killed', 60_000)]).toEqual([true, true, false]);
 });
 
 test('refused requests do not count, so the chart falls to 0 without a majority', () => {

@@ -73,10 +73,10 @@ export async function pageState(
 /** More than an election takes, in milliseconds. */
 const SETTLING_MS = 10_000;
 
-/** Whether the user's own experiment explains trouble: a store is paused, or one has just been killed or started. */
+/** Whether the user's own experiment explains trouble: a store has just been paused, resumed, killed or started. */
 export function hasDisturbance(activities: readonly Pick<Activity, 'at' | 'kind'>[], nowMs: number): boolean {
   const last = activities.findLast(({ kind }) => ['paused', 'resumed', 'killed', 'started'].includes(kind));
-  return last !== undefined && (last.kind === 'paused' || nowMs - last.at < SETTLING_MS);
+  return last !== undefined && nowMs - last.at < SETTLING_MS;
 }
 
 export function processState(answers: boolean, { requests, cpuSeconds, memoryBytes }: StoreMetrics): ProcessState {
