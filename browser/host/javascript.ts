@@ -40,7 +40,7 @@ export function toJavaScript(file: string, source: string): string {
   return compileOnce(file, precompiled.code, onSourceLines);
 }
 
-function readPrecompiled(file: string): Precompiled {
+export function readPrecompiled(file: string): Precompiled {
   const path = precompiledPath(file);
   return statSync(path).isFile() ? (JSON.parse(readFileSync(path, 'utf8')) as Precompiled) : null;
 }

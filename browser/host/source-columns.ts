@@ -1,28 +1,31 @@
 /** A browser's stack traces have the lines of the source, but the columns of the compiled code. */
-import { sourceColumns } from '#browser/host/source-layout';
+import type { Precompiled } from '#cli/debug/precompiled';
 
-import type { GradeRequest } from './interface';
+import { readPrecompiled } from './javascript';
+import { process } from './process';
+import { sourceColumns } from './source-layout';
 
-const PLACE = /labs\/([\w./-]+\.ts):(\d+):(\d+)/g;
+const PLACE = /(labs\/[\w./-]+\.ts):(\d+):(\d+)/g;
 
-/** Returns a function that corrects the columns in a failure's message, and removes those that are unknown. */
-export function columnCorrector(precompiled: GradeRequest['precompiled']): (message: string) => string {
+/**
+ * Returns a function that corrects the columns in a failure's message, and removes those that are unknown. It reads
+ * each file once, so it serves only one version of the code.
+ */
+export function columnCorrector(): (message: string) => string {
   const known = new Map<string, ReturnType<typeof columnsOf>>();
   return (message) =>
     message.replace(PLACE, (place, path: string, line: string, column: string) => {
-      if (!known.has(path)) known.set(path, columnsOf(precompiled[path]));
+      if (!known.has(path)) known.set(path, columnsOf(readPrecompiled(`${process.cwd()}/${path}`)));
       const columns = known.get(path);
       if (columns === undefined) return place;
       const found = columns({ line: Number(line), column: Number(column) - 1 });
-      return found === undefined ? `labs/${path}:${line}` : `labs/${path}:${line}:${found + 1}`;
+      return found === undefined ? `${path}:${line}` : `${path}:${line}:${found + 1}`;
     });
 }
 
 /** `undefined` for a stub, and for a file with a syntax error, whose message already has the column of the source. */
-function columnsOf(
-  file: GradeRequest['precompiled'][string] | undefined,
-): ReturnType<typeof sourceColumns> | undefined {
-  if (file === undefined || file === null || 'error' in file) return undefined;
+function columnsOf(file: Precompiled): ReturnType<typeof sourceColumns> | undefined {
+  if (file === null || 'error' in file) return undefined;
   try {
     return sourceColumns(file.code);
   } catch {

@@ -66,6 +66,8 @@ export interface FailureReport extends Pick<Diagnosis, 'cause' | 'stack'> {
   /** The settings that shrinking could not set back to their defaults. Default: none. */
   readonly settings?: readonly ChangedSetting[];
   readonly faults: readonly ReportFault[];
+  /** The faults that a user has decided in the debugger, in their order. Default: none. */
+  readonly decidedFaults?: readonly string[] | undefined;
   /** The events, in the order in which they happened. */
   readonly events: readonly ReportEvent[];
   /** The client operations whose results no order of the operations explains. */

@@ -41,7 +41,7 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
     ...printRest(report, view, width),
     ...entryNotation(report),
     ...printPowerFailures(powerFailuresOf(report.events)),
-    `Faults:\n${inOrder(report.faults).map(printFault).join('\n') || '  none'}`,
+    ...printFaults(report),
     ...(report.history === '' ? [] : [`${historyTitle(report)}:\n${indent(report.history)}`]),
     ...regions(report),
     `Events:${leftOut(report)}\n${table}`,
@@ -91,6 +91,12 @@ function regions({ events }: FailureReport): string[] {
     (moment) => `  ${(moment.at / 1000).toFixed(3).padStart(10)} ms  ${describeMoment(moment)}`,
   );
   return lines.length === 0 ? [] : [`Regions:\n${lines.join('\n')}`];
+}
+
+/** Empty if none is listed. The faults of a scripted test are only among its events. */
+function printFaults({ faults, decidedFaults = [] }: FailureReport): string[] {
+  const lines = [...inOrder(faults).map(printFault), ...decidedFaults.map((fault) => `  decided: ${fault}`)];
+  return lines.length === 0 ? [] : [`Faults:\n${lines.join('\n')}`];
 }
 
 function inOrder(faults: readonly ReportFault[]): readonly ReportFault[] {

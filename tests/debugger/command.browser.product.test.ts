@@ -224,6 +224,43 @@ describeInBrowser('the page of typekv debug', () => {
     expect(await box('store 2')).toContain('cut off');
   });
 
+  test('the browser asks before the user leaves a branch, unless it is saved', async () => {
+    let questions = 0;
+    page.on('dialog', (dialog) => {
+      questions++;
+      void dialog.accept();
+    });
+    await debug('reference', 'lab2ac', '--stores', '3');
+    const questionsAfter = async (...buttons: string[]): Promise<number> => {
+      for (const button of buttons) await click(button);
+      await page.reload();
+      await settled();
+      return questions;
+    };
+    expect(await questionsAfter('Next')).toBe(0);
+    expect(await questionsAfter('node 2', 'Cut off', 'Save this run')).toBe(0);
+    expect(await questionsAfter('node 1', 'Cut off')).toBe(1);
+  });
+
+  test('the controls work only once the run is there', async () => {
+    await debug('reference', 'lab2ac', '--stores', '3');
+    const canFocusNext = "document.getElementById('next').focus(), document.activeElement.id === 'next'";
+    expect(await page.evaluate(canFocusNext)).toBe(true);
+    await page.addInitScript('Worker.prototype.postMessage = () => {}');
+    await page.reload();
+    expect(await page.evaluate(canFocusNext)).toBe(false);
+  });
+
+  test('an exception has the column of the source', async () => {
+    await debug(
+      solutionWith([LOOP[0], GRANTS, `if (state.term > 0) throw new Error('no');\n  ${GRANTS}`]),
+      'lab2ac',
+      '--stores',
+      '3',
+    );
+    expect(await page.textContent('#why-all')).toMatch(/labs\/lab2a\/election\.ts:\d+:29\b/);
+  });
+
   test('in random moves, a key hits what has the focus, and the saved run is the one on screen', async () => {
     await debug('reference', 'lab2ac', '--stores', '3', '--clients', '1');
     const keys = 'Tab Tab Shift+Tab ArrowDown ArrowLeft ArrowRight Backspace n n x x d l c r p i h e u t'.split(' ');

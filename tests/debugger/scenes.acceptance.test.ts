@@ -5,7 +5,7 @@
  * debugger turns this failure into a test.
  */
 import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -95,6 +95,8 @@ describe.each(SCENES)('$name', ({ name, test: testId, mutant, make }) => {
     const failed = runSavedTest(text, join(home, 'reference'));
     const report = /reports\/\S+\.html/.exec(failed.stderr)![0];
     expect([failed.status, existsSync(join(folder, report))]).toEqual([1, true]);
+    const faults = /^Faults:\n((?: .*\n)+)/m.exec(readFileSync(join(folder, report.replace(/html$/, 'txt')), 'utf8'));
+    expect(faults![1]).toContain('  decided: node 5 loses its power, and loses its unsynced writes\n');
     expect(runSavedTest(text, 'reference')).toMatchObject({ status: 0, stderr: '' });
   });
 });

@@ -20,7 +20,7 @@ export class DebuggerKeyboard {
     End: () => this.session.go(() => this.session.branch.steps),
     '[': () => this.jump(-1),
     ']': () => this.jump(1),
-    Escape: () => this.session.stopSearch(),
+    Escape: () => this.session.searcher.stop(),
     s: () => document.getElementById('save')!.click(),
     '?': () => document.getElementById('help')!.click(),
   };

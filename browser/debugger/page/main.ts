@@ -100,6 +100,8 @@ class Page {
       await this.session.settled;
     }
     addEventListener('pagehide', () => storage?.setItem(key, JSON.stringify(this.session.kept)));
+    // A page cannot tell a reload from a closing tab, so the browser asks before both.
+    addEventListener('beforeunload', (event) => this.session.hasUnsavedBranch && event.preventDefault());
   }
 
   private recent: Recent | undefined;

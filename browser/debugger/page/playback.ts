@@ -36,7 +36,7 @@ export class Playback {
 
   private async play(signal: AbortSignal): Promise<void> {
     const { session } = this;
-    session.stopSearch();
+    session.searcher.stop();
     await session.settled;
     // At the end of a run, Play starts again, as in a video player.
     if (session.moment.end !== undefined) session.go(() => 0);

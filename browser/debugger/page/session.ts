@@ -12,11 +12,11 @@ import type {
   StoreState,
 } from '#cli/debug/messages';
 import type { Decision, DecisionAt } from '#harness/simulation/decisions/decision';
-import { quantity } from '#kit/quantity';
 
 import type { Branch } from './branch';
 import { type WorkerConnection, Refused } from './connection';
 import { Moments, stepBefore } from './moments';
+import { Searcher } from './searcher';
 import { firstAfter, milliseconds } from './window';
 
 /** A pending event or a store, by its id or name. */
@@ -27,8 +27,6 @@ export type Choice = { readonly kind: 'event' | 'store'; readonly id: string };
  * soon as it is released.
  */
 const WAITING_MAX = 2;
-
-const SEARCH_RUNS_MAX = 2_000;
 
 export interface SessionView {
   /** The branch, the position or the selection has changed. */
@@ -58,9 +56,9 @@ export class PageSession {
   actor: NonNullable<DebuggedRun['actor']> = 'store';
   /** See `Opened`. */
   firstStep = 0;
-  isSearching = false;
-  /** The progress of the running search, or the result of the last one. */
-  searchStatus = '';
+  readonly searcher: Searcher;
+  /** The decisions of the branches that the user has saved in a file. */
+  private readonly saved = new WeakSet<Branch['decisions']>();
   private readonly moments: Moments;
   private waiting = 0;
   private work: Promise<void> = Promise.resolve();
@@ -70,6 +68,7 @@ export class PageSession {
     private readonly view: SessionView,
   ) {
     this.moments = new Moments(connection);
+    this.searcher = new Searcher(connection, () => view.progressed());
   }
 
   /**
@@ -191,9 +190,9 @@ export class PageSession {
 
   /**
    * Returns a branch that equals the current one up to `step`, and then follows `decisions`. If `step` is the end of
-   * the current branch, that branch is extended instead of forked.
+   * the current branch, that branch is extended instead of forked, unless a search has found the decisions.
    */
-  private fork(decisions: readonly DecisionAt[], step: number): Branch {
+  private fork(decisions: readonly DecisionAt[], step: number, { isFound = false } = {}): Branch {
     const { branch } = this;
     const known = {
       decisions,
@@ -201,10 +200,10 @@ export class PageSession {
       steps: Math.min(step, branch.steps),
       end: undefined,
     };
-    const isLonger = branch !== this.branches[0] && step >= branch.steps;
+    const isLonger = !isFound && branch !== this.branches[0] && step >= branch.steps;
     if (isLonger) return { name: branch.name, from: branch.from, ...known };
     return {
-      name: `Branch ${this.branches.length}, from ${milliseconds(this.moment.at)}`,
+      name: `Branch ${this.branches.length}, ${isFound ? 'found ' : ''}from ${milliseconds(this.moment.at)}`,
       from: branch.name,
       ...known,
     };
@@ -241,7 +240,15 @@ export class PageSession {
 
   /** Requests a file that reproduces this branch, and passes it to `use`. */
   save(form: SavedForm, use: (saved: Saved) => void): void {
-    this.move(async () => use(await this.connection.ask({ kind: 'save', form, decisions: this.branch.decisions })));
+    this.move(async () => {
+      const { decisions } = this.branch;
+      use(await this.connection.ask({ kind: 'save', form, decisions }));
+      this.saved.add(decisions);
+    });
+  }
+
+  get hasUnsavedBranch(): boolean {
+    return this.branches.slice(1).some(({ decisions }) => !this.saved.has(decisions));
   }
 
   /**
@@ -251,37 +258,13 @@ export class PageSession {
   search(): void {
     this.move(async () => {
       const { branch, step } = this;
-      const known = branch.decisions.filter((one) => one.step <= step);
-      const start = `Search from ${milliseconds(this.moment.at)}`;
-      const showStatus = (status: string): void => {
-        this.searchStatus = `${start}: ${status}`;
-        this.view.progressed();
-      };
-      this.isSearching = true;
-      showStatus('starting …');
-      const { runs, states, depth, isExhaustive, found } = await this.connection
-        .ask({ kind: 'search', step, decisions: known, maxRuns: SEARCH_RUNS_MAX }, (done) =>
-          showStatus(`${quantity(done, 'run')} …`),
-        )
-        .finally(() => (this.isSearching = false));
-      const tried = `${quantity(runs, 'run')}, ${states} of them different`;
-      if (found === undefined) {
-        if (runs === 1 && isExhaustive) return showStatus('the next events can happen in only one order.');
-        const covered = depth === 0 ? '' : ` These include all runs with ${quantity(depth, 'more decision')}.`;
-        return showStatus(`no violation in ${tried}.${covered}`);
-      }
-      const name = `Branch ${this.branches.length}, found from ${milliseconds(this.moment.at)}`;
-      const trace = branch.trace.filter((event) => event.step <= step);
-      await this.show(
-        { name, from: branch.name, decisions: found.decisions, trace, steps: step, end: undefined },
-        found.step,
-      );
-      showStatus(`“${name}” is the shortest way to a failure (${found.end.property}). It took ${tried}.`);
+      const decisions = branch.decisions.filter((one) => one.step <= step);
+      await this.searcher.run({ step, decisions, at: this.moment.at }, async (found) => {
+        const fork = this.fork(found.decisions, step, { isFound: true });
+        await this.show(fork, found.step);
+        return fork.name;
+      });
     });
-  }
-
-  stopSearch(): void {
-    if (this.isSearching) this.connection.stop();
   }
 
   private async show(branch: Branch, step: number): Promise<void> {
@@ -334,7 +317,7 @@ export class PageSession {
 
   /** Queues a user action. The actions run one at a time, because each starts from the result of the previous one. */
   private move(work: () => Promise<void>): void {
-    this.stopSearch();
+    this.searcher.stop();
     if (this.waiting >= WAITING_MAX || this.moment === undefined) return;
     this.waiting++;
     this.view.progressed();

@@ -19,7 +19,7 @@ export class Travel {
   private readonly slider = byId<HTMLInputElement>('step');
   private readonly canvas = byId<HTMLCanvasElement>('marks');
   private readonly search = button('Search', { title: SEARCH_TITLE }, () =>
-    this.session.isSearching ? this.session.stopSearch() : this.session.search(),
+    this.session.searcher.isRunning ? this.session.searcher.stop() : this.session.search(),
   );
   private isDragged = false;
 
@@ -50,10 +50,10 @@ export class Travel {
   }
 
   drawSearch(): void {
-    const { moment, isSearching, searchStatus } = this.session;
+    const { moment, searcher } = this.session;
     this.search.disabled = !moment.allowed.has('run');
-    this.search.textContent = isSearching ? 'Stop' : 'Search';
-    byId('searched').textContent = searchStatus;
+    this.search.textContent = searcher.isRunning ? 'Stop' : 'Search';
+    byId('searched').textContent = searcher.status;
   }
 
   draw(marks: readonly Mark[]): void {

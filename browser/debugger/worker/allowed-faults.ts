@@ -7,11 +7,13 @@ import type { FaultKind } from '#harness/simulation/faults/kinds';
 
 export type DebuggedTest = Scenario & Partial<Pick<SimulatedTest, 'origin' | 'usesLabApi' | 'method'>>;
 
+export const DELAYS: readonly FaultKind[] = ['delay', 'reordering', 'clog', 'slow store'];
+
 /** A test that has one of the `kinds` of faults also survives the `decisions`. */
 const FAULTS: readonly { name: string; decisions: readonly Decision['do'][]; kinds: readonly FaultKind[] }[] = [
   { name: 'lost messages', decisions: ['drop'], kinds: ['loss', 'cut', 'partition'] },
   { name: 'duplicates', decisions: ['duplicate'], kinds: ['duplication'] },
-  { name: 'delays', decisions: ['delay'], kinds: ['delay', 'reordering', 'clog', 'slow store'] },
+  { name: 'delays', decisions: ['delay'], kinds: DELAYS },
   { name: 'crashes', decisions: ['crash', 'restart'], kinds: ['crash', 'power failure'] },
   { name: 'pauses', decisions: ['pause', 'resume'], kinds: ['pause'] },
   { name: 'cut links', decisions: ['isolate', 'rejoin', 'cut', 'connect'], kinds: ['cut', 'partition'] },

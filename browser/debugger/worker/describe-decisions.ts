@@ -1,5 +1,5 @@
-import { type NodeNames, withNames } from '#harness/trace/renamed';
-import { type Decision, type DecisionAt, describeFault } from '#harness/simulation/decisions/decision';
+import type { NodeNames } from '#harness/trace/renamed';
+import { type Decision, type DecisionAt, describeDecision } from '#harness/simulation/decisions/decision';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 
 import { pendingEvents } from './offers';
@@ -19,18 +19,15 @@ export async function describeDecisions(
     await run.runWhile(() => run.step < decision.step - 1);
     const time = (run.context.simulation.now / MICROSECONDS_PER_MILLISECOND).toFixed(3);
     lines.push(
-      `${time} ms: ${run.result === undefined ? describeDecision(decision, run, names) : 'the run has ended before'}`,
+      `${time} ms: ${run.result === undefined ? describeNow(decision, run, names) : 'the run has ended before'}`,
     );
   }
   await run.runWhile(() => true);
   return lines;
 }
 
-const EVENT_ENDS = { run: 'is next', drop: 'is lost', duplicate: 'arrives twice', delay: 'is late' } as const;
-
 /** What a decision does if it is made now. */
-export function describeDecision(decision: Decision, run: SteppedRun, names: NodeNames): string {
-  if (!('event' in decision)) return describeFault(decision, names);
-  const event = pendingEvents(run.decided).find(({ id }) => id === decision.event);
-  return `${withNames(decision.event, names)}, ${event?.summary ?? 'which does not wait'}, ${EVENT_ENDS[decision.do]}`;
+export function describeNow(decision: Decision, run: SteppedRun, names: NodeNames): string {
+  const event = 'event' in decision ? pendingEvents(run.decided).find(({ id }) => id === decision.event) : undefined;
+  return describeDecision(decision, names, event?.summary ?? 'which does not wait');
 }

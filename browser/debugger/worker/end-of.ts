@@ -1,3 +1,4 @@
+import { columnCorrector } from '#browser/host/source-columns';
 import type { End } from '#cli/debug/messages';
 import { optionsToFind } from '#grader/catalogue/extra-tests';
 import { type TestedSolution, shownFailure } from '#grader/worker/run-task';
@@ -21,10 +22,5 @@ export function endOf(
   const isDoubtful = (property === 'liveness' && decisions.length > 0) || hasUndeclaredFault(test, decisions);
   // A saved test would not find a graded test that needs an option such as `--course`.
   const canBeTest = !isDoubtful && verdict !== 'unknown' && optionsToFind(test.id, course)?.length === 0;
-  return { verdict, property, message: withoutColumns(isDoubtful ? `${message}\n${DOUBT}` : message), canBeTest };
-}
-
-/** A browser's stack traces have the lines of the source, but the columns of the compiled code. */
-function withoutColumns(message: string): string {
-  return message.replaceAll(/(\.ts:\d+):\d+/g, '$1');
+  return { verdict, property, message: columnCorrector()(message) + (isDoubtful ? `\n${DOUBT}` : ''), canBeTest };
 }

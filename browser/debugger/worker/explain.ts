@@ -1,5 +1,4 @@
-import { dirname } from 'node:path';
-
+import { columnCorrector } from '#browser/host/source-columns';
 import type { Course } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { reportData } from '#grader/output/report-data';
@@ -10,6 +9,8 @@ import type { FailureReport } from '#harness/report/report-data';
 import type { Clue } from '#harness/report/story/clue';
 import { CpuBudget } from '#harness/workers/pool/cpu-budget';
 import { assert } from '#kit/assert';
+
+import { solutionFolder } from './solution-folder';
 
 export interface FailedRun extends Pick<ExplainTask, 'testId' | 'extraTests' | 'folders' | 'seed' | 'variation'> {
   readonly guess: Clue | undefined;
@@ -24,10 +25,10 @@ export async function reportOf(
   const control = { beats, abandoned: () => false, report: () => undefined };
   const { explained } = (await runTask({ kind: 'explain', ...failed, maxEvents: 0 }, control)) as ExplainResult;
   assert(explained !== undefined, 'a run that has failed fails again');
-  const run = new TestRun(testById(failed.testId, course), 1, new CpuBudget('test', Infinity));
-  run.fail(failed.seed, explained);
-  run.explanation = explained;
+  const test = testById(failed.testId, course);
+  const run = TestRun.explained(test, failed.seed, explained, new CpuBudget('test', Infinity));
   run.guess = guess;
-  const solution = { name: 'labs', folder: dirname(Object.values(failed.folders)[0]!) };
-  return reportData(run, explained, undefined, { course, solution, assumed: new Set() });
+  const solution = { name: 'labs', folder: solutionFolder(failed.folders) };
+  const shown = { ...explained, message: columnCorrector()(explained.message) };
+  return reportData(run, shown, undefined, { course, solution, assumed: new Set() });
 }

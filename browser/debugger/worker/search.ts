@@ -6,7 +6,7 @@ import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 import type { RunVariation, ScenarioContext } from '#harness/scenario/context';
 
-import { type DebuggedTest, allowedIn } from './allowed-faults';
+import { DELAYS, type DebuggedTest, allowedIn } from './allowed-faults';
 import type { SteppedRunOptions } from './stepped-run';
 
 /**
@@ -20,8 +20,6 @@ const WINDOW = 80;
  * faults allow more.
  */
 const LATENESS_MAX = { withDelays: 100_000, without: 3_000 };
-
-const DELAYS: readonly FaultKind[] = ['delay', 'reordering', 'slow store', 'clog'];
 
 export interface SearchOptions extends Pick<SteppedRunOptions, 'code' | 'seed' | 'onStart' | 'beats' | 'decisions'> {
   readonly test: DebuggedTest;

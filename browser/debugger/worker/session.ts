@@ -27,7 +27,7 @@ import { combineHashes } from '#harness/trace/hash';
 import { type TraceEvent, ofKind } from '#harness/trace/trace';
 
 import { type Allowed, type DebuggedTest, allowedIn, isScripted } from './allowed-faults';
-import { describeDecision, describeDecisions } from './describe-decisions';
+import { describeDecisions, describeNow } from './describe-decisions';
 import { elect } from './elect';
 import { endOf } from './end-of';
 import { reportOf } from './explain';
@@ -133,20 +133,26 @@ export class WorkerSession {
 
     // In the page, a step of the story leads to a position in the run.
     const steps: Step[] = [];
+    const starts = report.story.steps.flatMap(({ faultIndex }) => report.faults[faultIndex ?? -1]?.fromMicros ?? []);
+    const stepAt = await this.stepsAt(starts, decisions);
     for (const { event, faultIndex, ...step } of report.story.steps) {
       // The verdict can come long after the last event that matters, so it is no position to go to.
       let position = event === undefined || event === report.events.length - 1 ? undefined : report.events[event]!.step;
-      if (faultIndex !== undefined) position = await this.stepAt(report.faults[faultIndex]!.fromMicros, decisions);
+      if (faultIndex !== undefined) position = stepAt.get(report.faults[faultIndex]!.fromMicros);
       steps.push(position === undefined ? step : { ...step, event: position });
     }
     return { kind: 'explained', view: failureView({ ...report, story: { ...report.story, steps } }) };
   }
 
-  /** The first step at this virtual time, or after it. */
-  private async stepAt(micros: number, decisions: readonly DecisionAt[]): Promise<number> {
+  /** For each of these virtual times, in microseconds: the first step at that time, or after it. */
+  private async stepsAt(times: readonly number[], decisions: readonly DecisionAt[]): Promise<Map<number, number>> {
+    const steps = new Map<number, number>();
     const run = await this.runWith(decisions, 0, Infinity);
-    await run.runWhile(() => run.context.simulation.now < micros);
-    return run.step;
+    for (const micros of times.toSorted((left, right) => left - right)) {
+      await run.runWhile(() => run.context.simulation.now < micros);
+      steps.set(micros, run.step);
+    }
+    return steps;
   }
 
   private async save({ form, decisions }: Extract<Question, { readonly kind: 'save' }>): Promise<NamedFile> {
@@ -180,7 +186,7 @@ export class WorkerSession {
     const before = storeStates(run.context);
     const faultsBefore = run.context.active.all();
     const decision = decisions.find((one) => one.step === step);
-    const decided = decision && `You have decided: ${describeDecision(decision, run, names)}.`;
+    const decided = decision && `You have decided: ${describeNow(decision, run, names)}.`;
     run.look(true);
     await run.runWhile(() => run.step < step);
     run.look(false);

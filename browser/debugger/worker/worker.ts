@@ -1,6 +1,4 @@
 /** The entry point of the debugger's worker, which runs the simulation and the student's code. */
-import { dirname } from 'node:path';
-
 import { Course } from '#grader/catalogue/course';
 import { describeThrown } from '#harness/simulation/failure-from';
 import type { Answer, DebuggedRun, FromDebugger, Question, ToDebugger } from '#cli/debug/messages';
@@ -12,6 +10,7 @@ import { loaderFor, onStart } from '#grader/worker/run-task';
 import { isBelow } from '#server/system/paths';
 
 import { WorkerSession } from './session';
+import { solutionFolder } from './solution-folder';
 import { stopLoops } from './stop-loops';
 
 const post = (message: FromDebugger): void => postMessage(message);
@@ -59,7 +58,7 @@ function answer(question: number, asked: Question): Promise<Answer> {
 function sessionFor({ testId, files, extraTests, help, ...run }: DebuggedRun): WorkerSession {
   writeFiles(files);
   const beats = [0];
-  stopLoops(beats, (file) => isBelow(dirname(Object.values(run.folders)[0]!), file));
+  stopLoops(beats, (file) => isBelow(solutionFolder(run.folders), file));
   const course = new Course({ files: extraTests?.files, findOptions: extraTests?.options, help });
   const test = testById(testId, course) as SimulatedTest;
   const code = loaderFor(run.folders, course);

@@ -6,7 +6,6 @@ import { type FailureView, failureView } from '#harness/report/failure-view';
 import { renderView } from '#harness/report/html/render-view';
 import type { FailureReport } from '#harness/report/report-data';
 import { renderStory } from '#harness/report/story/html/render-story';
-import { quantity } from '#kit/quantity';
 import { siteAddress } from '#harness/report/what-to-read';
 import { visibleText } from '#kit/visible-text';
 
@@ -82,10 +81,7 @@ function explanation(
 /** The buttons that open the failing run. */
 function runButtons({ report, run }: FailureDetails, actions: FailureActions): HTMLElement[] {
   const buttons: HTMLElement[] = [];
-  if (report !== undefined) {
-    const label = `Raw trace: all ${quantity(report.events.length, 'event')}`;
-    buttons.push(button(label, {}, () => actions.showTrace(report)));
-  }
+  if (report !== undefined) buttons.push(button('Raw trace', {}, () => actions.showTrace(report)));
   if (run !== undefined) {
     const title = 'Go through its events, and decide what happens next';
     buttons.push(button('Debug the run', { title }, () => actions.debug(run)));

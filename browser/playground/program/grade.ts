@@ -1,3 +1,4 @@
+import { columnCorrector } from '#browser/host/source-columns';
 import { EDITION } from '#grader/catalogue/course';
 import { nextStep } from '#grader/next/next-step';
 import { sectionName } from '#grader/next/page-section';
@@ -26,7 +27,6 @@ import type {
   GradeRequest,
 } from './interface';
 import { samplePassedRun } from './sample-run';
-import { columnCorrector } from './source-columns';
 
 /**
  * Grades a part as `npx typekv grade` does, but skips the tests that need a Node process and so cannot run in a
@@ -34,7 +34,7 @@ import { columnCorrector } from './source-columns';
  */
 export async function gradePart(
   pool: GradePool,
-  { part, tests: only, assumed, help, precompiled }: GradeRequest,
+  { part, tests: only, assumed, help }: GradeRequest,
   events: GradeEvents,
 ): Promise<GradeOutcome> {
   const begun = performance.now();
@@ -48,7 +48,7 @@ export async function gradePart(
     solution: findSolution('labs', EDITION),
     assumed: selection.assumed,
   };
-  const correct = columnCorrector(precompiled);
+  const correct = columnCorrector();
   const corrected = (test: TestResult): TestResult =>
     test.failure === undefined
       ? test

@@ -2,10 +2,16 @@
  * Goal: the place of an exception has the column of the source.
  * Method: find a word in the compiled code, as a stack trace would, and compare with its place in the source.
  */
+import { writeFiles } from '#browser/host/file-system';
+import { columnCorrector } from '#browser/host/source-columns';
 import { onSourceLines } from '#browser/host/source-layout';
 import { precompile } from '#browser/playground/types/precompile';
+import { precompiledFiles } from '#cli/debug/precompiled';
 
-import { columnCorrector } from './source-columns';
+function correctorFor(source: string): (message: string) => string {
+  writeFiles(precompiledFiles('/typekv/labs', { 'lab1/a.ts': precompile('labs/lab1/a.ts', source) }));
+  return columnCorrector();
+}
 
 function placeOfNew(text: string): string {
   const before = text.slice(0, text.indexOf('new Error')).split('\n');
@@ -14,7 +20,7 @@ function placeOfNew(text: string): string {
 
 function corrected(source: string): string {
   const compiled = precompile('labs/lab1/a.ts', source) as { code: string };
-  return columnCorrector({ 'lab1/a.ts': compiled })(placeOfNew(onSourceLines(compiled.code)));
+  return correctorFor(source)(placeOfNew(onSourceLines(compiled.code)));
 }
 
 test.each([
@@ -29,6 +35,6 @@ test.each([
 
 test('a place in the first line has no column, and a syntax error keeps its own', () => {
   expect(corrected('throw new Error();')).toBe('labs/lab1/a.ts:1');
-  const correct = columnCorrector({ 'lab1/a.ts': precompile('labs/lab1/a.ts', 'let a;\n  let a;') });
+  const correct = correctorFor('let a;\n  let a;');
   expect(correct('labs/lab1/a.ts:2:7')).toBe('labs/lab1/a.ts:2:7');
 });

@@ -27,9 +27,5 @@ export async function previewFailure(pool: GradePool, failed: PlannedRun): Promi
   if (end?.kind !== 'done' || end.result.kind !== 'explain') return undefined;
   const { explained, omissions = [] } = end.result;
   for (const { reason } of omissions) omit({ stage: 'preview', reason });
-  if (explained === undefined) return undefined;
-  const preview = new TestRun(failed.plan.test, 1, options.budget);
-  preview.fail(task.seed, explained);
-  preview.explanation = explained;
-  return preview;
+  return explained && TestRun.explained(failed.plan.test, task.seed, explained, options.budget);
 }

@@ -36,7 +36,7 @@ test('a shrunk run of another seed is announced; the heading has the failing see
 
 test('the story and the code come first, then the commands, and the trace is closed', () => {
   const report = { ...sampleReport(), debug: 'npx typekv debug' };
-  const closedTrace = `<details id="trace"><summary><b>Raw trace</b> <span>All ${report.events.length} events`;
+  const closedTrace = '<details id="trace"><summary><b>Raw trace</b>';
   const parts = ['<h1>', 'It acknowledges', 'Your code', '>Repeat<', '>Debug<', '>Hint 1 of 3<', '>Read<', closedTrace];
   expect(reportBody(report)).toMatch(new RegExp(parts.join('.*'), 's'));
 });

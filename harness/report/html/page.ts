@@ -14,7 +14,6 @@ import { inline, sentence } from '#harness/report/story/html/markup';
 import { renderStory } from '#harness/report/story/html/render-story';
 import { siteAddress, withDocsCommands } from '#harness/report/what-to-read';
 import { commandLine } from '#harness/theme/copy-button';
-import { quantity } from '#kit/quantity';
 
 /**
  * The page of a failing run. It is one self-contained file that opens from disk and sends no requests.
@@ -50,7 +49,7 @@ ${header(report, view)}
 ${renderView(view)}
 ${renderActions(report, view, site)}
 ${renderRest(report, view)}
-<details id="trace"><summary><b>Raw trace</b> <span>All ${quantity(report.events.length, 'event')}</span></summary>
+<details id="trace"><summary><b>Raw trace</b> <span>The events of the run</span></summary>
 ${notes(omission(report))}
 ${renderPowerFailures(powerFailuresOf(report.events))}
 <p class="note without-script">This preview cannot draw the diagram. To see it, open this file in a browser.</p>
@@ -165,7 +164,7 @@ ${tab('faults', 'Faults')}${tab('keys', 'Keys')}
     <div id="history-panel" role="tabpanel" aria-labelledby="history-tab" tabindex="0">\
 <pre>${text(report.history || 'Nothing was recorded.')}</pre></div>
     ${regionsPanel(report)}
-    <div id="faults-panel" role="tabpanel" aria-labelledby="faults-tab" tabindex="0">${faultList(report.faults)}</div>
+    <div id="faults-panel" role="tabpanel" aria-labelledby="faults-tab" tabindex="0">${faultList(report)}</div>
     <div id="keys-panel" role="tabpanel" aria-labelledby="keys-tab" tabindex="0">${KEYS}</div>
     ${notes(entryNotation(report))}
   </aside>
@@ -196,12 +195,13 @@ function regionsPanel({ events }: FailureReport): string {
   );
 }
 
-function faultList(faults: readonly ReportFault[]): string {
-  if (faults.length === 0) return '<p>This run had no faults.</p>';
+function faultList({ faults, decidedFaults = [] }: FailureReport): string {
+  const decided = decidedFaults.map((fault) => `<p>Decided: ${text(fault)}.</p>`).join('');
+  if (faults.length === 0) return decided || '<p>No faults were planned for this run.</p>';
   const items = faults.map(
     (fault) => `<li>${text(fault.label)}<br><span class="time">${text(stretch(fault))}</span></li>`,
   );
-  return `<ol class="faults">${items.join('')}</ol>`;
+  return `<ol class="faults">${items.join('')}</ol>${decided}`;
 }
 
 function stretch({ fromMicros, toMicros }: ReportFault): string {

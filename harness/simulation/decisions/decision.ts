@@ -41,8 +41,14 @@ const STORE_ENDS = {
   rejoin: 'is connected again',
 } as const;
 
-/** What a decision does that is about no single event: `store 2 is paused`. */
-export function describeFault(decision: Exclude<Decision, { readonly event: string }>, names: NodeNames): string {
+const EVENT_ENDS = { run: 'is next', drop: 'is lost', duplicate: 'arrives twice', delay: 'is late' } as const;
+
+/**
+ * What a decision does: `store 2 is paused`.
+ * @param summary says what the event is, if the decision is about one
+ */
+export function describeDecision(decision: Decision, names: NodeNames, summary = 'one message'): string {
+  if ('event' in decision) return `${withNames(decision.event, names)}, ${summary}, ${EVENT_ENDS[decision.do]}`;
   const name = (address: Address): string => withNames(actorName(address), names);
   if (decision.do === 'heal') return 'all faults end';
   if ('from' in decision) {

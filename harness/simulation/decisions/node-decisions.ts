@@ -1,4 +1,4 @@
-import { type Decision, describeFault } from '#harness/simulation/decisions/decision';
+import { type Decision, describeDecision } from '#harness/simulation/decisions/decision';
 import type { DecisionEffects } from '#harness/simulation/decisions/decided-events';
 import type { ScheduledEvent } from '#harness/simulation/event-queue';
 import type { Address } from '#harness/simulation/address';
@@ -50,7 +50,7 @@ export class NodeDecisions implements DecisionEffects {
     const { simulation } = this.environment;
     // Many decisions can have the same virtual time, so only a note has the right place in a story.
     if (['cut', 'connect', 'isolate', 'rejoin'].includes(decision.do))
-      simulation.note(SIMULATION_ACTOR, 'fault', () => ({ what: describeFault(decision, simulation.names) }));
+      simulation.note(SIMULATION_ACTOR, 'fault', () => ({ what: describeDecision(decision, simulation.names) }));
     if (decision.do === 'heal') this.heal();
     else if ('from' in decision) this[decision.do](decision.from, decision.to);
     else this.applyToNode(decision);

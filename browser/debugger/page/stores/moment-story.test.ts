@@ -1,5 +1,6 @@
-import type { DiskRecord, PeerState, StoreState } from '#cli/debug/messages';
+import type { DiskRecord, PeerState, StepEvent, StoreState } from '#cli/debug/messages';
 import { boxesAt, isNew } from '#harness/report/story/boxes';
+import { MESSAGES_MAX } from '#harness/report/story/story';
 
 import { momentStory } from './moment-story';
 import type { LogWindow } from './store-boxes';
@@ -44,5 +45,18 @@ test('a store without Raft shows the record that has changed, however many recor
   expect(cells.map(({ text }) => text)).toEqual(['k0', 'k1', 'k2', 'k3', 'k15', '15 more']);
   expect(cells.filter((cell) => isNew(cell, before.rows!['disk']))).toEqual([
     { text: 'k15', note: 'not synced', is: 'pending' },
+  ]);
+});
+
+test('the last arrow counts the messages for which the picture has no room', () => {
+  const trace = Array.from({ length: MESSAGES_MAX + 2 }, (_, i): StepEvent => {
+    const data = { message: i, to: 'store 2', type: `kind ${i}` };
+    return { step: 1, at: 0, actor: 'store 1', kind: 'send', data };
+  });
+  const stores = [store(1, {}), store(2, {})];
+  const { steps } = momentStory({ moment: { step: 1, stores, before: stores }, trace, actors: [], window: undefined });
+  expect(steps[0]!.messages!.map(({ label }) => label).slice(-2)).toEqual([
+    `kind ${MESSAGES_MAX - 2}`,
+    `(2 more in State) kind ${MESSAGES_MAX - 1}`,
   ]);
 });
