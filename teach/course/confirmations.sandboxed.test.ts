@@ -24,6 +24,10 @@ jest.mock('#teach/class/type-errors', () => ({ typeErrorsOf: async () => new Map
 jest.mock('#teach/class/similarity/find-similar', () => ({ findSimilar: () => [] }));
 jest.mock('#grader/output/html-bundle', () => ({ htmlBundle: () => '' }));
 jest.mock('#cli/pack/stub-texts', () => ({ stubTexts: async () => new Map() }));
+// Each run of `class` would look at all files of TypeKV three times.
+jest.mock('#grader/result-cache/files-state', () => ({
+  typekvState: () => ({ hash: 'this', hashWithoutReference: 'this', folders: [], changedMs: Infinity }),
+}));
 
 let sample: SampleTerm;
 beforeEach(() => {

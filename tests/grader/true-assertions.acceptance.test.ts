@@ -10,7 +10,7 @@ import { TRUE_ASSERTIONS, failuresOf, isScripted } from './variations';
 const pool = makePool(1);
 afterAll(() => pool.close());
 
-// Seed 1 has the default settings, and the next two draw others. variations.grader.test.ts runs all seeds.
-test.each(['lab2', 'lab3', 'lab4', 'lab5'])('true assertions hold in the scripted tests of %s', async (lab) => {
+// Seed 1 has the default settings, and the next two draw others. variations.grader.test.ts runs all seeds and labs.
+test.each(['lab2', 'lab3', 'lab4'])('true assertions hold in the scripted tests of %s', async (lab) => {
   expect(await failuresOf(pool, TRUE_ASSERTIONS, { parts: [lab], isGraded: isScripted, seedsMax: 3 })).toEqual([]);
 });
