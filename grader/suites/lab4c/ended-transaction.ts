@@ -1,7 +1,7 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardUserKeys } from '#grader/scenarios/awkward-data';
 import { EACH_LOCK } from '#grader/scenarios/mvcc/each-lock';
-import { committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/scenarios/mvcc/records';
+import { committed, committedPut, lockedBy, rolledBack, storedValue, unlocked } from '#grader/scenarios/mvcc/records';
 import { DATA_SETTINGS, RunData } from '#grader/scenarios/mvcc/settings';
 import { MUCH_LATER } from '#grader/scenarios/mvcc/timestamps';
 import { CLUSTER_INPUTS } from '#grader/scenarios/settings';
@@ -15,6 +15,7 @@ import { printTimestamp } from '#kit/timestamp';
 
 import { checksEachPrimary } from './each-lock';
 import { expectRequest, statusWith } from './expect-request';
+import { callWithWriteBeforeLatches } from './meanwhile';
 
 const COMMITTED = statusWith({ commitVersion: 25n });
 const ROLLED_BACK = statusWith();
@@ -61,6 +62,7 @@ export const endedTransaction = gradedTest('lab4c', 'ended-transaction', {
       each: EACH_LOCK.filter(({ hasPrimary }) => hasPrimary),
       onlyWith: CLUSTER_INPUTS,
     }),
+    testCase('A status check reports a commit that came while it waited for its latch', commitsMeanwhile),
   ],
 });
 
@@ -71,6 +73,23 @@ async function reportsEnding(context: ScenarioContext, [records, response, why]:
     const request = { primaryKey: bytesOf('a'), lockTs: 20n, currentTs };
     await expectRequest(region, 'kvCheckTxnStatus', request, { property: 'status of a transaction', response, why });
   }
+}
+
+async function commitsMeanwhile(context: ScenarioContext): Promise<void> {
+  const region = await CheckedRegion.start(context, [lockedBy('a', 20n), storedValue('a', 'a1', 20n)]);
+  const request = { primaryKey: bytesOf('a'), lockTs: 20n, currentTs: MUCH_LATER };
+  const expected = {
+    property: 'status of a transaction',
+    response: COMMITTED,
+    after: committedPut('a', 'a1', 20n, 25n),
+    why: 'The lock has expired, so the request needs the latch of "a". Before it gets it, transaction 20 commits at 25.',
+  } as const;
+  const { kvCheckTxnStatus } = region.region.load('#labs/lab4c/check-txn-status');
+  const changes = [unlocked('a'), committed('a', WriteKind.Put, 20n, 25n)];
+  const call = { name: 'kvCheckTxnStatus', request, changes } as const;
+  await expectRequest(region, 'kvCheckTxnStatus', request, expected, () =>
+    callWithWriteBeforeLatches(context, region, call, (store) => kvCheckTxnStatus(store, request)),
+  );
 }
 
 /** Checks binary keys. Each is the primary key of a different transaction. */

@@ -3,7 +3,6 @@
  * Method: run a second request after the resolve request has read the locks, and before it acquires the latches.
  */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { handlerTexts } from '#grader/scenarios/mvcc/transaction-requests';
 import {
   committed,
   committedPut,
@@ -17,13 +16,11 @@ import { SUCCESS } from '#grader/scenarios/transactions/compare-responses';
 import { CheckedRegion } from '#grader/scenarios/transactions/checked-region';
 import { percolator } from '#grader/suites/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { tracedCall } from '#harness/scenario/traced-calls';
 import type { WriteBatch } from '#kit/engine';
-import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import { WriteKind } from '#kit/mvcc/write';
-import type { ResolveLockRequest, ResolveLockResponse } from '#kit/wire/kvrpc';
 
 import { expectRequest } from './expect-request';
+import { callWithWriteBeforeLatches } from './meanwhile';
 
 export const resolveMeanwhile = gradedTest('lab4c', 'resolve-meanwhile', {
   title: 'kvResolveLock does not change a key that another request has just resolved. A new lock on that key stays',
@@ -88,31 +85,9 @@ async function runMeanwhile(context: ScenarioContext, { commitVersion, changes, 
       `After the request had read the locks, and before it got its latches, ${why}. ` +
       'Only "b" must still be resolved.',
   } as const;
-  const meanwhile = (): Promise<void> => region.write([unlocked('a'), ...changes]);
+  const { kvResolveLock } = region.region.load('#labs/lab4c/resolve-lock');
+  const call = { name: 'kvResolveLock', request, changes: [unlocked('a'), ...changes] } as const;
   await expectRequest(region, 'kvResolveLock', request, expected, () =>
-    resolveAfter(context, region, request, meanwhile),
-  );
-}
-
-/** Resolves locks. `meanwhile` runs before the latches are acquired for the first time. */
-function resolveAfter(
-  { simulation }: ScenarioContext,
-  { region }: CheckedRegion,
-  request: ResolveLockRequest,
-  meanwhile: () => Promise<void>,
-): Promise<ResolveLockResponse> {
-  const data = region.mvccStore();
-  let isFirst = true;
-  const store: MvccStore = {
-    read: (timestamp, run) => data.read(timestamp, run),
-    async update(timestamp, keys, run) {
-      if (isFirst) await meanwhile();
-      isFirst = false;
-      return data.update(timestamp, keys, run);
-    },
-  };
-  const { kvResolveLock } = region.load('#labs/lab4c/resolve-lock');
-  return tracedCall({ simulation, actor: region.store.actor }, handlerTexts('kvResolveLock', request), () =>
-    kvResolveLock(store, request),
+    callWithWriteBeforeLatches(context, region, call, (store) => kvResolveLock(store, request)),
   );
 }
