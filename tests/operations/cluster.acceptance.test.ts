@@ -20,7 +20,9 @@ import { join } from 'node:path';
 import { storeProgram } from '#operations/store-program';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { ClusterClient } from '#server/connect/cluster-client';
+import type { StoreInspection } from '#server/store-process/store-inspection';
 import { freePorts } from '#server/supervisor/free-ports';
+import { type ClusterHealth, healthOf } from '#server/supervisor/health';
 import { LocalCluster } from '#server/supervisor/local-cluster';
 import { readClusterFile } from '#server/directory/cluster-file';
 
@@ -72,6 +74,11 @@ function check(entries: ReadonlyMap<string, string>, { acknowledged, refused, un
   expect(others.filter(([key, value]) => key !== value || !(acknowledged.has(key) || unknown.has(key)))).toEqual([]);
 }
 
+/** The health at this very moment: it does not wait for the stores. */
+function healthWithoutAnswers(local: LocalCluster): ClusterHealth {
+  return healthOf(local.statusFrom(local.stores().map((store) => ({ ...store, inspection: undefined }))));
+}
+
 test('every acknowledged write survives kill -9 of the leader, its restart, and a restart of all stores', async () => {
   RELEASED_FILES.restore('first', directory, 'data');
   const leader = new Leader();
@@ -87,7 +94,14 @@ test('every acknowledged write survives kill -9 of the leader, its restart, and 
   await load.more(200);
   expect(leader.storeId).not.toBe(killed);
 
-  await cluster.startStore(killed);
+  // The status calls the store neither down while it starts, nor stalled because of the time that it was away.
+  const started = cluster.startStore(killed);
+  const whileStarting = healthWithoutAnswers(cluster);
+  await started;
+  expect(whileStarting.stores[killed]).toBe('starting');
+  let inspection: StoreInspection | undefined;
+  while (inspection === undefined && cluster.hasProcess(killed)) inspection = await cluster.inspect(killed);
+  expect(inspection?.hasJustReturned).toBe(true);
   await load.more(200);
   await load.stop();
   expect(load.outcomes.acknowledged.size).toBeGreaterThanOrEqual(600);
@@ -104,6 +118,7 @@ test('every acknowledged write survives kill -9 of the leader, its restart, and 
     expect(readFileSync(join(directory, `store-${storeId}`, 'identity.json'), 'utf8')).toContain(identity);
 
   await cluster.stop();
+  expect(healthWithoutAnswers(cluster).verdict).toBe('stopped');
   cluster = new LocalCluster({ ...options, basePort: undefined });
   await cluster.start();
   check(await entriesOf(cluster), load.outcomes);

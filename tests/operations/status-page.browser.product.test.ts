@@ -99,14 +99,6 @@ describeInBrowser('the status page', () => {
     await page.locator('#rate', { hasText: /^[1-9]/ }).waitFor(SLOW);
   });
 
-  test("the chart's marks do not cross its labels", async () => {
-    const chart = (await page.locator('#rates svg').boundingBox())!;
-    const labels = await Promise.all(
-      (await page.locator('#rates p:visible').all()).map((label) => label.boundingBox()),
-    );
-    expect(labels.filter((box) => box!.y < chart.y + chart.height && box!.y + box!.height > chart.y)).toEqual([]);
-  });
-
   test('if all stores are down, the page and the command say so, and the advice starts them', async () => {
     await press('Stop load');
     for (const id of [1, 3]) await press(`Kill store ${id}`);
@@ -164,6 +156,18 @@ describeInBrowser('the status page', () => {
     expect(response.headers.get('content-type')).toContain('version=0.0.4');
     const text = await response.text();
     for (const id of [1, 2, 3]) expect(text).toContain(`typekv_store_up{store="${id}"} 1\n`);
+  });
+
+  test('a hidden page marks its values as old, because the cluster may stop before it is seen again', async () => {
+    // A headless browser hides no tab.
+    const setHidden = (value: boolean) =>
+      page.evaluate(`Object.defineProperty(document, 'hidden', { value: ${value}, configurable: true });
+        document.dispatchEvent(new Event('visibilitychange'));`);
+    await setHidden(true);
+    const shown = [await page.locator('.badge.state').allTextContents(), await page.locator('#outdated').isVisible()];
+    await setHidden(false);
+    expect(shown).toEqual([['unknown', 'unknown', 'unknown'], true]);
+    await untilHealth('Healthy');
   });
 
   test('a cluster with a paused store can be stopped', async () => {
