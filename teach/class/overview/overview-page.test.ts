@@ -85,15 +85,16 @@ test('a failed test has the reasons that students share, and each student leads 
   expect(page).toContain('<a href="./submissions/ben/reports/lab1-crash-2.html"><bdi>=1+1</bdi></a>');
 });
 
-test('students who violate one property without a clause each have their own message', () => {
+test('students who violate one property without a clause each have their own message, not cut at a colon', () => {
   const ben = sampleClass.submissions[1]!;
   const failing = (name: string, message: string): SubmissionResult => ({
     ...ben,
     name,
     tests: ben.tests.map((each) => (each.failure ? { ...each, failure: { ...each.failure, message } } : each)),
   });
-  const submissions = [failing('Al', 'A put is lost.'), failing('Bo', 'A delete is lost.')];
-  expect(visible(failedTests({ ...sampleClass, submissions }))).toContain('Al A put is lost. Bo A delete is lost.');
+  const submissions = [failing('Al', 'A put is lost.'), failing('Bo', 'A delete is lost:\n  key a')];
+  const section = visible(failedTests({ ...sampleClass, submissions }));
+  expect(section).toContain('Al A put is lost. Bo A delete is lost: key a');
 });
 
 test('a student who has handed in the stubs is named once, and counts as in the table', () => {

@@ -81,6 +81,17 @@ describeInBrowser('the workspace of the playground', () => {
     expect(await scrollTop(tab)).toBe(before);
   });
 
+  test('a click in the lesson closes the Files menu', async () => {
+    writeFileSync(join(site.home, 'lab1.html'), '<!doctype html><p>A lesson</p>');
+    const tab = await open('#lab1/task-1');
+    await tab.locator('.task-text p a[href^="lab1.html#"]').last().click();
+    const lesson = tab.frameLocator('iframe[title=Lesson]').getByText('A lesson');
+    await lesson.waitFor();
+    await tab.getByText('Files', { exact: true }).click();
+    await lesson.click();
+    await tab.getByRole('button', { name: 'Download as zip' }).waitFor({ state: 'hidden', timeout: 30_000 });
+  });
+
   test('a pane is resized with the mouse and with keys, and is closed and opened', async () => {
     const tab = await open();
     const [task, divider] = [tab.locator('#task'), tab.getByRole('separator', { name: 'Width of the task' })];
