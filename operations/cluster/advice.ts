@@ -26,10 +26,9 @@ export function adviceFor(status: ClusterStatus, options: AdviceOptions = {}): s
   const { record = readClusterFile(directory), isRunning = true, isDisturbed = false, code } = options;
   if (record === undefined || status.isStopping) return [];
   const diagnosis = diagnose(situationOf(status, record));
-  const isExplained = isDisturbed || stores.some(({ isStarting, isPaused }) => isStarting ?? isPaused);
   return [
     ...describeDiagnosis(diagnosis, { directory, record, stores, isRunning, code }),
-    ...(isExplained ? [] : hintsAboutCode(status, record, diagnosis)),
+    ...(isDisturbed || stores.some(({ isStarting }) => isStarting) ? [] : hintsAboutCode(status, record, diagnosis)),
   ];
 }
 
@@ -81,10 +80,11 @@ function hintsAboutCode(status: ClusterStatus, record: ClusterFile, { verdict }:
   const kinds = status.stores.map(({ problem }) => problem?.kind);
   const hasCrashed = kinds.includes('crashed');
   const isStuck =
-    kinds.includes('stuck') || status.stores.some(({ process, answers }) => process !== null && answers === false);
+    kinds.includes('stuck') ||
+    status.stores.some(({ process, answers, isPaused }) => process !== null && answers === false && !isPaused);
   const hasScheduler = status.scheduler !== null || record.scheduler === undefined;
-  // If the network is cut, it explains a missing leader better than the code does.
-  const isCut = status.stores.some(({ heardBy }) => heardBy !== undefined);
+  // A cut network or a paused store explains a missing leader better than the code does.
+  const isCut = status.stores.some(({ heardBy, isPaused }) => heardBy !== undefined || isPaused);
   const hasLeaders = isCut || (isComplete(status.regions) && hasScheduler);
   const runsHere = status.stores.some(({ id, process }) => process !== null && record.addresses.has(id));
   if (!hasCrashed && !isStuck && (hasLeaders || verdict !== 'whole' || !runsHere)) return [];

@@ -130,12 +130,18 @@ test('only a store that is cut off is blamed, and only a killed one is called do
 
 test('a store that the user has paused is called so, and only a silent one of unknown cause points to the code', () => {
   const record = { ...RECORD, solution: 'labs' };
-  const linesWith = (isPaused: boolean): string => {
-    const known = IDS.map((id) => ({ id, address: `a:${id}`, process: id, inspection: undefined, isPaused }));
+  const linesWith = (...paused: number[]): string => {
+    const known = IDS.map((id) => ({
+      id,
+      address: `a:${id}`,
+      process: id,
+      inspection: undefined,
+      isPaused: paused.includes(id),
+    }));
     const status = clusterStatus('no-such-directory', 3, known);
     return [...describeStatus(status), ...adviceFor(status, { record })].join('\n');
   };
-  expect(linesWith(false)).toMatch(/store 2 does not answer[^]*a bug in your code/);
-  expect(linesWith(true)).not.toContain('a bug');
-  expect(linesWith(true)).toContain('store 2 is paused. Resume it on the status page.');
+  expect(linesWith(1, 3)).toMatch(/store 2 does not answer[^]*a bug in your code/);
+  expect(linesWith(1, 2, 3)).not.toContain('a bug');
+  expect(linesWith(1, 2, 3)).toContain('store 2 is paused. Resume it on the status page.');
 });

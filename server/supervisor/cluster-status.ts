@@ -176,7 +176,7 @@ export function clusterStatus(directory: string, replicas: number, known: readon
     state: stateOf(address, pid !== undefined || witnesses.get(id) !== undefined, records.get(id)?.state),
     isStarting: isStarting || undefined,
     hasJustReturned: returned.has(id) || undefined,
-    isPaused: (isPaused && pid !== undefined && !answering.has(id)) || undefined,
+    isPaused: (isPaused && pid !== undefined) || undefined,
     answers: answering.has(id),
     heardBy: witnesses.get(id),
     snapshotBytes: inspection?.snapshotBytes ?? 0,

@@ -68,7 +68,7 @@ const STOP_MS = 5_000;
 export class StoreProcess {
   /** Completes when the process has ended. */
   readonly ended: Promise<StoreEnd>;
-  /** Whether `pause` was called, and `resume` not yet. */
+  /** Whether `pause` was called, and the process has not continued since. */
   isPaused = false;
   private readonly child: ChildProcess;
   private readonly started: Promise<void>;
@@ -130,6 +130,8 @@ export class StoreProcess {
   async inspect(): Promise<StoreInspection | undefined> {
     if (!this.child.connected) return undefined;
     const answered = new Promise<StoreInspection>((resolve) => this.inspecting.push(resolve));
+    // The user may resume the process with `kill -CONT`.
+    if (this.isPaused) void answered.then(() => (this.isPaused = false));
     this.child.send({ kind: 'inspect' } satisfies ToStore, () => undefined);
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<undefined>(

@@ -10,6 +10,7 @@ import { type BrowserContext, chromium, type Page } from 'playwright-core';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { freePorts } from '#server/supervisor/free-ports';
 import { accessibilityProblems } from '#tools/site/playground/testing/page-checks';
 
@@ -118,6 +119,13 @@ describeInBrowser('the status page', () => {
     expect(await page.evaluate('document.activeElement.ariaLabel')).toBe('Resume store 2');
     expect(await cluster('status')).toContain('store 2 is paused. Resume it on the status page.');
     await press('Resume store 2');
+    await untilState(2, 'up');
+    expect(await cluster('status')).not.toContain('paused');
+
+    await press('Pause store 2');
+    await untilState(2, 'does not answer');
+    const { stores } = JSON.parse(await cluster('status', '--json')) as ClusterStatus;
+    process.kill(stores[1]!.process!, 'SIGCONT');
     await untilState(2, 'up');
     expect(await cluster('status')).not.toContain('paused');
   });
