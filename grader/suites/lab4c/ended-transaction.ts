@@ -82,7 +82,7 @@ async function commitsMeanwhile(context: ScenarioContext): Promise<void> {
     property: 'status of a transaction',
     response: COMMITTED,
     after: committedPut('a', 'a1', 20n, 25n),
-    why: 'The lock has expired, so the request needs the latch of "a". Before it gets it, transaction 20 commits at 25.',
+    why: 'The lock has expired, so the request needs a latch. Before it gets that, transaction 20 commits at 25.',
   } as const;
   const { kvCheckTxnStatus } = region.region.load('#labs/lab4c/check-txn-status');
   const changes = [unlocked('a'), committed('a', WriteKind.Put, 20n, 25n)];
