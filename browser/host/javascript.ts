@@ -8,9 +8,11 @@ import { SolutionError } from '#harness/workers/loader/solution-error';
 
 import { readFileSync, statSync } from './file-system';
 import { SOURCE_START, onSourceLines } from './source-layout';
-import { withRounds } from './watch-loops';
+import { placesWithoutRounds, withRounds } from './watch-loops';
 
 const compiledSources = new Map<string, string>();
+
+const ROUND_CALL = 'typekvRound()';
 
 let round: (() => void) | undefined;
 
@@ -25,11 +27,16 @@ export function evaluate(file: string, expression: string): unknown {
   // eslint-disable-next-line no-eval -- running the student's code is this function's job
   const evaluateGlobally = eval;
   if (round !== undefined) {
-    const counted = withRounds(expression, 'typekvRound()');
+    const counted = withRounds(expression, ROUND_CALL);
     const code = `(function (typekvRound) { return ${counted}\n})\n//# sourceURL=${file}`;
     return (evaluateGlobally(code) as (called: () => void) => unknown)(round);
   }
   return evaluateGlobally(`${expression}\n//# sourceURL=${file}`) as unknown;
+}
+
+/** Maps a place in a stack trace to its place in `code`, a result of `toJavaScript` that this thread has evaluated. */
+export function placesBeforeEvaluation(code: string): (place: CodePlace) => CodePlace {
+  return round === undefined ? (place) => place : placesWithoutRounds(code, ROUND_CALL);
 }
 
 /** The compiled code. Each line of the source stays on its line. */

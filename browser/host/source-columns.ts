@@ -1,9 +1,9 @@
 /** A browser's stack traces have the lines of the source, but the columns of the compiled code. */
 import type { Precompiled } from '#cli/debug/precompiled';
 
-import { readPrecompiled } from './javascript';
+import { placesBeforeEvaluation, readPrecompiled } from './javascript';
 import { process } from './process';
-import { sourceColumns } from './source-layout';
+import { onSourceLines, sourceColumns } from './source-layout';
 
 const PLACE = /(labs\/[\w./-]+\.ts):(\d+):(\d+)/g;
 
@@ -27,7 +27,8 @@ export function columnCorrector(): (message: string) => string {
 function columnsOf(file: Precompiled): ReturnType<typeof sourceColumns> | undefined {
   if (file === null || 'error' in file) return undefined;
   try {
-    return sourceColumns(file.code);
+    const [toSource, toCompiled] = [sourceColumns(file.code), placesBeforeEvaluation(onSourceLines(file.code))];
+    return (place) => toSource(toCompiled(place));
   } catch {
     return undefined;
   }

@@ -1,7 +1,8 @@
-import type { Node } from 'acorn';
+import { type Node, getLineInfo } from 'acorn';
 
 import { LOOPS, parseCode } from '#grader/run/explain/find-loop';
 import { stackFramesIn, standardStack } from '#harness/trace/stack-frame';
+import type { CodePlace } from '#harness/workers/loader/code-place';
 import { childrenOf } from '#harness/workers/loader/syntax-tree';
 import type { StackFrame } from '#harness/workers/pool/protocol';
 
@@ -16,6 +17,25 @@ const ROUNDS = 16;
 
 /** Inserts `call` at the start of each loop iteration in `code`. Line numbers are preserved. */
 export function withRounds(code: string, call: string): string {
+  let result = '';
+  let end = 0;
+  for (const [at, text] of insertionsInto(code, call)) {
+    result += code.slice(end, at) + text;
+    end = at;
+  }
+  return result + code.slice(end);
+}
+
+/** Maps a place in the result of `withRounds` to its place in `code`. */
+export function placesWithoutRounds(code: string, call: string): (place: CodePlace) => CodePlace {
+  const inserted = insertionsInto(code, call).map(([at, { length }]) => ({ ...getLineInfo(code, at), length }));
+  return ({ line, column }) => {
+    for (const one of inserted) if (one.line === line && one.column < column) column -= one.length;
+    return { line, column };
+  };
+}
+
+function insertionsInto(code: string, call: string): (readonly [at: number, text: string])[] {
   const insertions: (readonly [at: number, text: string])[] = [];
   const visit = (node: Node): void => {
     if (LOOPS.test(node.type)) {
@@ -28,14 +48,7 @@ export function withRounds(code: string, call: string): string {
   visit(parseCode(code));
   // The sort is stable, so at the same position, an outer loop's insertion comes before an inner loop's. For closing
   // insertions, the order does not matter.
-  insertions.sort(([left], [right]) => left - right);
-  let result = '';
-  let end = 0;
-  for (const [at, text] of insertions) {
-    result += code.slice(end, at) + text;
-    end = at;
-  }
-  return result + code.slice(end);
+  return insertions.sort(([left], [right]) => left - right);
 }
 
 /**

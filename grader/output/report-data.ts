@@ -24,7 +24,6 @@ import type { Clue } from '#harness/report/story/clue';
 import { type ExplainedRun, explainRun } from '#harness/report/story/from-trace/explain-run';
 import type { Story } from '#harness/report/story/story';
 import { changedSettings } from '#harness/scenario/settings';
-import { describeDecision } from '#harness/simulation/decisions/decision';
 
 /**
  * Builds the data that the report of a failure shows.
@@ -73,9 +72,7 @@ export function reportData(
     settings: changedSettings(test, explained.variation.settings),
     // Faults and the history exist only for simulated stores, not in a scripted test.
     faults: isScripted ? [] : faults.map((fault) => reportFault(fault, names)),
-    decidedFaults: explained.variation.decisions?.flatMap((one) =>
-      one.do === 'run' ? [] : describeDecision(one, names),
-    ),
+    decidedFaults: explained.decidedFaults,
     illegalOperations: operations ?? [],
     anomaly,
     history: isScripted && leftOut > 0 ? '' : description,

@@ -131,11 +131,14 @@ function isExplained(explained: unknown): boolean {
   if (explained === undefined) return true;
   if (!isFailure(explained) || !isRecord(explained)) return false;
   const { seed, eventsShrunk, variation, faults, part, description, anomaly, clue, printed } = explained;
+  const { decidedFaults = [] } = explained;
   return (
     [seed, eventsShrunk].every(Number.isSafeInteger) &&
     isRecord(variation) &&
     isRecord(part) &&
     [faults, part.events].every(Array.isArray) &&
+    Array.isArray(decidedFaults) &&
+    Array.from(decidedFaults).every(isShortText) &&
     part.names instanceof Map &&
     isText(description) &&
     Array.isArray(printed) &&

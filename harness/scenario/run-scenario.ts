@@ -1,6 +1,7 @@
 import { type Choices, withMinimalLatency } from '#harness/simulation/choices/choices';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
 import { DecidedEvents } from '#harness/simulation/decisions/decided-events';
+import type { Decision } from '#harness/simulation/decisions/decision';
 import type { Fault } from '#harness/simulation/faults/kinds';
 import type { PlayedTactic } from '#harness/simulation/faults/tactics/player';
 import type { CodeSource, ModuleScope } from '#harness/simulation/code-source';
@@ -72,6 +73,8 @@ export interface RunResult {
   readonly faults: readonly Fault[];
   /** The faults that the scenario injects in every run. */
   readonly scriptedFaults: readonly Fault[];
+  /** The decisions that have injected or ended a fault. Other code may not reach all decisions of a replay file. */
+  readonly decidedFaults: readonly Decision[];
   /** The tactics among `faults` that have begun, in this order. */
   readonly playedTactics: readonly PlayedTactic[];
   /** The scenario's description of its state; empty if the run passed. */
@@ -177,6 +180,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     settings,
     faults: context.faults,
     scriptedFaults: context.scriptedFaults,
+    decidedFaults: context.decisions?.applied ?? [],
     playedTactics: context.tactics.played.filter(({ tactic }) => context.faults.includes(tactic as Fault)),
     description: failure === undefined ? '' : context.describe(),
     trace: trace.events(),

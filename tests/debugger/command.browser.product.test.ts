@@ -239,6 +239,7 @@ describeInBrowser('the page of typekv debug', () => {
     };
     expect(await questionsAfter('Next')).toBe(0);
     expect(await questionsAfter('node 2', 'Cut off', 'Save this run')).toBe(0);
+    expect(await questionsAfter()).toBe(0);
     expect(await questionsAfter('node 1', 'Cut off')).toBe(1);
   });
 
@@ -253,12 +254,12 @@ describeInBrowser('the page of typekv debug', () => {
 
   test('an exception has the column of the source', async () => {
     await debug(
-      solutionWith([LOOP[0], GRANTS, `if (state.term > 0) throw new Error('no');\n  ${GRANTS}`]),
+      solutionWith([LOOP[0], GRANTS, `for (const id of [1]) throw new Error('no' + id + state.term);\n  ${GRANTS}`]),
       'lab2ac',
       '--stores',
       '3',
     );
-    expect(await page.textContent('#why-all')).toMatch(/labs\/lab2a\/election\.ts:\d+:29\b/);
+    expect(await page.textContent('#why-all')).toMatch(/labs\/lab2a\/election\.ts:\d+:31\b/);
   });
 
   test('in random moves, a key hits what has the focus, and the saved run is the one on screen', async () => {

@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import { ByHand } from '#browser/debugger/testing/by-hand';
 import { SCENES } from '#browser/debugger/testing/scenes';
 import { sessionOn } from '#browser/debugger/testing/session-on';
+import { reportOf } from '#browser/debugger/worker/explain';
 import type { Explained, Saved } from '#cli/debug/messages';
 import { EDITION } from '#grader/catalogue/course';
 import { injectMutant } from '#grader/mutants/inject-mutant';
@@ -88,6 +89,13 @@ describe.each(SCENES)('$name', ({ name, test: testId, mutant, make }) => {
     const { text } = (await session.answer({ kind: 'save', form: 'test', decisions: variation.decisions! })) as Saved;
     expect(text).toContain(`It violated: ${mutant.property}.`);
     if (name !== SCENES[0]!.name) return;
+    // The run fails before the last decisions of the scene, so its report does not list these.
+    const folders = { lab2a: join(home, 'reference', 'lab2a') };
+    const { decidedFaults } = await reportOf({ testId, folders, seed: 1, variation, guess: undefined }, EDITION, [0]);
+    expect([decidedFaults![0], decidedFaults!.at(-1)]).toEqual([
+      'node 5 → node 1, one message, is lost',
+      'node 5 → node 3, one message, is lost',
+    ]);
     const { view } = (await session.answer({ kind: 'explain', decisions: variation.decisions! })) as Explained;
     const cut = view.symptom.story!.steps.findIndex(({ say }) => say.includes('cut off'));
     expect(view.symptom.story!.steps[cut]!.say).toBe('Node 1 is cut off from the others.');

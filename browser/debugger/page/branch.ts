@@ -16,4 +16,6 @@ export interface Branch {
   end: End | undefined;
   /** The story of its failure, once the branch has failed. */
   explained?: Explained;
+  /** Whether the user has saved its decisions in a file. */
+  isSaved?: boolean | undefined;
 }

@@ -38,7 +38,7 @@ export interface SessionView {
 
 /** What is needed to rebuild the branches, and the position, after the page was reloaded. */
 export interface KeptBranches {
-  readonly branches: readonly Pick<Branch, 'name' | 'from' | 'decisions' | 'steps'>[];
+  readonly branches: readonly Pick<Branch, 'name' | 'from' | 'decisions' | 'steps' | 'isSaved'>[];
   readonly current: string;
   readonly step: number;
 }
@@ -57,8 +57,6 @@ export class PageSession {
   /** See `Opened`. */
   firstStep = 0;
   readonly searcher: Searcher;
-  /** The decisions of the branches that the user has saved in a file. */
-  private readonly saved = new WeakSet<Branch['decisions']>();
   private readonly moments: Moments;
   private waiting = 0;
   private work: Promise<void> = Promise.resolve();
@@ -89,7 +87,7 @@ export class PageSession {
   get kept(): KeptBranches {
     const branches = this.branches
       .slice(1)
-      .map(({ name, from, decisions, steps }) => ({ name, from, decisions, steps }));
+      .map(({ name, from, decisions, steps, isSaved }) => ({ name, from, decisions, steps, isSaved }));
     return { branches, current: this.branch.name, step: this.step };
   }
 
@@ -241,14 +239,13 @@ export class PageSession {
   /** Requests a file that reproduces this branch, and passes it to `use`. */
   save(form: SavedForm, use: (saved: Saved) => void): void {
     this.move(async () => {
-      const { decisions } = this.branch;
-      use(await this.connection.ask({ kind: 'save', form, decisions }));
-      this.saved.add(decisions);
+      use(await this.connection.ask({ kind: 'save', form, decisions: this.branch.decisions }));
+      this.branch.isSaved = true;
     });
   }
 
   get hasUnsavedBranch(): boolean {
-    return this.branches.slice(1).some(({ decisions }) => !this.saved.has(decisions));
+    return this.branches.slice(1).some(({ isSaved }) => isSaved !== true);
   }
 
   /**

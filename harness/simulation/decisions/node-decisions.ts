@@ -25,6 +25,8 @@ export class NodeDecisions implements DecisionEffects {
   readonly isolated = new Set<Address>();
   /** The nodes that the user has paused or crashed. */
   private readonly stopped = new Set<SimulatedNode<unknown>>();
+  /** The decisions that have been applied, in their order. */
+  readonly applied: Decision[] = [];
 
   constructor(private readonly environment: DecisionEnvironment) {}
 
@@ -36,6 +38,7 @@ export class NodeDecisions implements DecisionEffects {
     const { simulation, network } = this.environment;
     const flight = event.subject as Flight;
     if (flight.kind !== 'message') return void simulation.schedule(0, event.run!, event.subject);
+    this.applied.push(decision);
     const arriveIn = (microseconds: number): void => void simulation.schedule(microseconds, event.run!, flight);
     const wait = Math.max(0, event.at - simulation.now);
     if (decision.do === 'drop') network.loseOnArrival(flight);
@@ -48,6 +51,7 @@ export class NodeDecisions implements DecisionEffects {
 
   apply(decision: Parameters<DecisionEffects['apply']>[0]): void {
     const { simulation } = this.environment;
+    this.applied.push(decision);
     // Many decisions can have the same virtual time, so only a note has the right place in a story.
     if (['cut', 'connect', 'isolate', 'rejoin'].includes(decision.do))
       simulation.note(SIMULATION_ACTOR, 'fault', () => ({ what: describeDecision(decision, simulation.names) }));
