@@ -28,6 +28,8 @@ export class History<Input, Output> {
   private readonly requested = new Map<number, number>();
   private readonly executed = new Map<number, number>();
   private readonly names = new Map<Operation<Input, Output>, ClientOperation>();
+  /** The calls that have not returned yet. Their outcome is unknown. */
+  private readonly inFlight = new Map<Operation<Input, Output>, ClientOperation>();
 
   constructor(
     private readonly filter: OperationFilter,
@@ -56,13 +58,22 @@ export class History<Input, Output> {
     if (due !== undefined) await due;
     const invokedAt = ++this.positions;
     const name = { actor: `client ${client}`, operation: count(this.executed, client) };
+    const unknown = { client, input, output: undefined, invokedAt, returnedAt: Infinity };
+    this.inFlight.set(unknown, name);
     const outcome = await call();
+    this.inFlight.delete(unknown);
     const returnedAt = ++this.positions;
     if (outcome.kind === 'answered')
       this.add({ client, input, output: outputOf(outcome.response), invokedAt, returnedAt }, name);
-    if (outcome.kind === 'unknown')
-      this.add({ client, input, output: undefined, invokedAt, returnedAt: Infinity }, name);
+    if (outcome.kind === 'unknown') this.add(unknown, name);
     return outcome.kind;
+  }
+
+  /** A copy of the history that includes the calls in flight, for a check in the middle of a run. */
+  soFar(): History<Input, Output> {
+    const copy = new History(this.filter, this.model);
+    for (const [operation, name] of [...this.names, ...this.inFlight]) copy.add(operation, name);
+    return copy;
   }
 
   private add(operation: Operation<Input, Output>, name: ClientOperation): void {

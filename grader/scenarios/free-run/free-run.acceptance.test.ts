@@ -4,6 +4,8 @@ import { loaderFor } from '#grader/worker/run-task';
 import { PROJECT_ROOT } from '#grader/root';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { runScenario } from '#harness/scenario/run-scenario';
+import type { DecisionAt } from '#harness/simulation/decisions/decision';
+import { ofKind } from '#harness/trace/trace';
 import { PART_FOLDERS } from '#kit/parts';
 
 const code = loaderFor(
@@ -37,6 +39,38 @@ test.each([
   });
   expect(failure).toBeUndefined();
   expect(trace.filter((event) => event.kind === 'invoke').map(({ data }) => data.what)).toContain(what);
+});
+
+test('a client may read the value of a put whose answer is lost, while that put still waits', async () => {
+  const run = (decisions: readonly DecisionAt[]) =>
+    runScenario(SCENARIO, { seed: 1, code, keepEvents: true, variation: { decisions } });
+  const { step } = (await run([])).trace.find(({ kind, actor }) => kind === 'return' && actor === 'client 1')!;
+  const { failure, trace } = await run([{ step: step!, do: 'drop', event: 'store 1 → client 1' }]);
+  expect(failure?.message).toBeUndefined();
+  const returned = trace.filter(({ kind }) => kind === 'return').map(({ actor }) => actor);
+  expect(returned.slice(0, 2)).toEqual(['client 2', 'client 2']);
+});
+
+test('a transaction may read what another one has committed, while the answer to that commit is lost', async () => {
+  const scenario = testById('lab4c/free-run-3-2', EDITION) as SimulatedTest;
+  const run = (decisions: readonly DecisionAt[]) =>
+    runScenario(scenario, { seed: 1, code, keepEvents: true, variation: { decisions } });
+  const plain = (await run([])).trace;
+  const answer = ofKind(plain, 'send').find(({ data }) => data.to === 'client 1' && /commit/i.test(data.summary!))!;
+  const step = ofKind(plain, 'receive').find(({ data }) => data.message === answer.data.message)!.step!;
+  // Client 2 must finish its next transaction before client 1 sends its commit again.
+  const hurry = (_: unknown, i: number): DecisionAt => ({
+    step: step + 1 + 3 * i,
+    do: 'run',
+    event: 'client 2 request',
+  });
+  const { failure, trace } = await run([
+    { step, do: 'drop', event: `${answer.actor} → client 1` },
+    ...Array.from({ length: 70 }, hurry),
+  ]);
+  expect(failure?.message).toBeUndefined();
+  const returned = ofKind(trace, 'return').map(({ actor }) => actor);
+  expect(returned.slice(0, 2)).toEqual(['client 2', 'client 2']);
 });
 
 test('in lab5a, a node that was cut off returns and the leader stays', async () => {

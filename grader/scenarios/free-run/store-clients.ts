@@ -61,7 +61,7 @@ export async function sendRequests(
         () => client.get(key),
         (found) => ({ value: found }),
       );
-    checkLinearizable(keyValueMapModel, history);
+    checkLinearizable(keyValueMapModel, history.soFar());
   }
 }
 

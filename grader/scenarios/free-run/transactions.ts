@@ -29,7 +29,7 @@ export async function runTransactions(context: ScenarioContext, { stores, client
         await transaction.get(KEYS[1]!);
         transaction.put(key, `${session.id}.${number}`);
       });
-      checkSnapshotIsolation(cluster);
+      checkSnapshotIsolation(cluster, cluster.log.soFar());
     }
   };
   await Promise.all(Array.from({ length: clients }, () => work(new TransactionSession(context, cluster))));
