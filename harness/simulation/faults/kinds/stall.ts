@@ -12,7 +12,7 @@ export const stall: FaultDefinition<StallFault> = {
   name: 'stall',
   ...ON_LINK,
   draw: (draw) => ({ kind: 'clog', ...draw.direction(), ...draw.window() }),
-  describe: (fault) => `stall: nothing arrives until the end ${describeDirection(fault)}`,
+  describe: (fault) => `stall: messages ${describeDirection(fault)} are held back`,
   onEnd: (fault, { network }) => network.release(fault),
   worsenLink(fault, condition, from, to) {
     // If several stall faults are active on the link, the oldest one holds the message.
