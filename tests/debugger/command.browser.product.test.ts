@@ -242,6 +242,16 @@ describeInBrowser('the page of typekv debug', () => {
     expect(await questionsAfter('node 1', 'Cut off')).toBe(1);
   });
 
+  test('the focus stays on the page when a move removes the button that has it', async () => {
+    await debug('reference', 'lab2ac', '--stores', '3');
+    await click('node 2');
+    await click('Pause', '#choice');
+    const afterPause = await hasFocus();
+    await page.locator('#choice').getByRole('button', { name: 'Resume' }).focus();
+    await press('Backspace');
+    expect({ afterPause, afterBack: await hasFocus() }).toEqual({ afterPause: true, afterBack: true });
+  });
+
   test('the controls work only once the run is there', async () => {
     await debug('reference', 'lab2ac', '--stores', '3');
     const canFocusNext = "document.getElementById('next').focus(), document.activeElement.id === 'next'";

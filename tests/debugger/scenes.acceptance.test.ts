@@ -96,7 +96,7 @@ describe.each(SCENES)('$name', ({ name, test: testId, mutant, make }) => {
     const report = /reports\/\S+\.html/.exec(failed.stderr)![0];
     expect([failed.status, existsSync(join(folder, report))]).toEqual([1, true]);
     const faults = /^Faults:\n((?: .*\n)+)/m.exec(readFileSync(join(folder, report.replace(/html$/, 'txt')), 'utf8'));
-    expect(faults![1]).toContain('  decided: node 5 loses its power, and loses its unsynced writes\n');
+    expect(faults?.[1] ?? '').toContain('  decided: node 5 loses its power, and loses its unsynced writes\n');
     expect(runSavedTest(text, 'reference')).toMatchObject({ status: 0, stderr: '' });
   });
 });

@@ -28,3 +28,33 @@ test('a saved test is a program that says what each decision did, whatever the t
   expect(text).toContain(`  // 1 ms: put "x * /" is lost\n  { step: 7, do: 'drop', event: 'store 1 → store 2' },`);
   expect(text).toContain('npx jest labs/lab2a/simulated-elections-debugged.test.ts');
 });
+
+test.each([
+  ['passes', 'liveness', 'after a decision'],
+  ['fails', 'liveness', 'without decisions'],
+  ['fails', 'durability', 'after a decision'],
+])('a saved test %s if its run violates %s %s', (outcome, rule, when) => {
+  const decisions: DecisionAt[] = when === 'without decisions' ? [] : [{ step: 7, do: 'pause', store: 1 }];
+  const replay = { schema: 1, test: 'lab2b/partitions', seed: 3, variation: { decisions } } as const;
+  const end = { verdict: 'violation', property: 'durability', message: '', canBeTest: true } as const;
+  const { name, text } = savedTest({ replay, title: 'A test', end, did: ['paused'] }, EDITION);
+  const ignore = (): void => undefined;
+  const system = {
+    spawnSync: () => ({ stdout: 'the grade', stderr: '' }),
+    existsSync: () => true,
+    readFileSync: () => JSON.stringify({ parts: [{ tests: [{ verdict: 'violation', failure: { rule } }] }] }),
+    mkdirSync: ignore,
+    rmSync: ignore,
+    writeFileSync: ignore,
+  };
+  let message: string | undefined;
+  const runTest = (_: string, run: () => void): void => {
+    try {
+      run();
+    } catch (error) {
+      message = (error as Error).message;
+    }
+  };
+  new Function('exports', 'require', 'test', toJavaScript(name, text))({}, () => system, runTest);
+  expect(message).toBe(outcome === 'fails' ? 'the grade' : undefined);
+});
