@@ -21,6 +21,7 @@ test.each([
   'lab2b/disk-errors',
   'lab3b/splitting',
   'lab4b/transfers',
+  'lab7a/equal-batches',
   'lab7b/crashes',
 ])('the reference passes %s after random moves', async (testId) => {
   const byHand = await ByHand.open(testId, REFERENCE);

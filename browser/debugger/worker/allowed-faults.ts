@@ -14,7 +14,8 @@ const FAULTS: readonly { name: string; decisions: readonly Decision['do'][]; kin
   { name: 'lost messages', decisions: ['drop'], kinds: ['loss', 'cut', 'partition'] },
   { name: 'duplicates', decisions: ['duplicate'], kinds: ['duplication'] },
   { name: 'delays', decisions: ['delay'], kinds: DELAYS },
-  { name: 'crashes', decisions: ['crash', 'restart'], kinds: ['crash', 'power failure'] },
+  // A test with the kind `power failure` expects it only in the stages that it has chosen.
+  { name: 'crashes', decisions: ['crash', 'restart'], kinds: ['crash'] },
   { name: 'pauses', decisions: ['pause', 'resume'], kinds: ['pause'] },
   { name: 'cut links', decisions: ['isolate', 'rejoin', 'cut', 'connect'], kinds: ['cut', 'partition'] },
 ];
