@@ -21,8 +21,10 @@ class TypedShell {
   finish: () => void = () => undefined;
   private readonly keys = new PassThrough();
   private readonly terminal = new PassThrough();
+  private written = '';
 
   constructor() {
+    this.terminal.on('data', (chunk) => (this.written += String(chunk)));
     const reader = new LineReader({
       input: this.keys,
       terminal: this.terminal,
@@ -49,7 +51,7 @@ class TypedShell {
   }
 
   get output(): string {
-    return stripVTControlCharacters(String(this.terminal.read() ?? ''));
+    return stripVTControlCharacters(this.written);
   }
 }
 
