@@ -146,7 +146,7 @@ test.each([
   ['0.9.0', { 'typekv-cluster': OLD, 'typekv-frames': '1' }],
 ])('the Raft messages of a store of %s are refused, with the cause and the step', async (_, headers) => {
   const reason = await sendBatch(await serve(OLD), headers, [MESSAGE]);
-  expect(reason).toMatch(/older than TypeKV 0\.10\.0.*Stop all machines.*to 0\.10\.0 first/);
+  expect(reason).toMatch(/older than TypeKV 0\.10\.0.*Stop all machines.*one version at a time/);
   expect(arrived).toEqual([]);
 });
 

@@ -29,7 +29,7 @@ export const WRONG_CLUSTER = status.ALREADY_EXISTS;
 /** The cause and the remedy, if a store is too old to be a member. */
 export const OLD_STORE =
   'a store older than TypeKV 0.10.0 cannot run beside this version. Stop all machines of the cluster and upgrade ' +
-  'them together, or upgrade each of them to 0.10.0 first';
+  'them together, or upgrade them one version at a time';
 
 const RAFT_STREAMS = ['/tinykvpb.TinyKv/Raft', '/tinykvpb.TinyKv/BatchRaft'];
 

@@ -20,6 +20,8 @@ import { SqlClient } from '#sql/protocol/sql-client';
 import { callTypekv } from '#tests/cli/testing/call-typekv';
 import { CheckoutProgram } from '#tools/release/checkout-program';
 
+const RELEASES = RELEASED_FILES.releasesWith('data');
+
 /** `key-3` and `key-8` were deleted, and `key-2` was put twice. */
 const RAW = [1, 2, 4, 5, 6, 7, 9].map((i) => [`key-${i}`, i === 2 ? 'changed' : `value-${i}`]);
 
@@ -49,7 +51,7 @@ function needsMigration(release: string): boolean {
   );
 }
 
-test.each(RELEASED_FILES.releasesWith('data').filter(needsMigration))(
+test.each(RELEASES.filter(needsMigration))(
   'release %s keeps each entry if its migration is killed',
   async (release) => {
     const [intact, killed] = [0, 1].map(() => mkdtempSync(join(tmpdir(), 'typekv-released-'))) as [string, string];
@@ -65,7 +67,7 @@ test.each(RELEASED_FILES.releasesWith('data').filter(needsMigration))(
   },
 );
 
-describe.each(RELEASED_FILES.releasesWith('data'))('release %s', (release) => {
+describe.each(RELEASES)('release %s', (release) => {
   const typekv = new CheckoutProgram(PROJECT_ROOT);
   const directory = mkdtempSync(join(tmpdir(), 'typekv-released-'));
   const inDirectory = ['--directory', directory];
@@ -108,7 +110,9 @@ describe.each(RELEASED_FILES.releasesWith('data'))('release %s', (release) => {
   test('the table has its rows, its indexes and its counter', async () => {
     await typekv.start(['sql', '--port', String(sqlPort), ...inDirectory], 'Press Ctrl-C');
     expect(await rows(ALL_ORDERS)).toEqual(ORDERS);
-    expect(await rows("SELECT id FROM orders WHERE customer = 'Ada'")).toEqual([['3']]);
+    // A table keeps the default collation of its release, which ignores case since 0.11.0.
+    const ignoresCase = RELEASES.indexOf(release) >= RELEASES.indexOf('0.11.0');
+    expect(await rows("SELECT id FROM orders WHERE customer = 'Ada'")).toEqual(ignoresCase ? [['2'], ['3']] : [['3']]);
     await expect(rows("INSERT INTO orders (customer, code) VALUES ('x', X'00')")).rejects.toThrow('Duplicate');
     // The row with the id 4 was deleted.
     await rows("INSERT INTO orders (customer) VALUES ('new')");

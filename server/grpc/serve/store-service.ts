@@ -140,7 +140,10 @@ export class StoreService {
     return end;
   }
 
-  /** A store of 0.10.0 sends some pre-votes as votes with a flag. If they counted, a term could get two leaders. */
+  /**
+   * A store of 0.10.0 sends some pre-votes as votes with a flag. If they counted, a term could get two leaders. We
+   * cannot refuse such a store instead, because its streams have the same headers as those of 0.11.0.
+   */
   private receive(messages: readonly RaftMessage[]): void {
     this.handlers.receive(messages.filter(({ preVote }) => preVote !== true));
   }
