@@ -8,6 +8,7 @@ import { GarbageCollector } from '#cluster/client/transactions/garbage-collector
 import { MemoryCluster } from '#cluster/client/transactions/testing/memory-cluster';
 import { get, put, formatEntries, write } from '#cluster/client/transactions/testing/sample-transactions';
 import type { TransactionOptions } from '#cluster/client/transactions/transaction-options';
+import { bytesOf } from '#kit/bytes';
 import type { ChangedTransaction } from '#kit/changes/change';
 
 import { ChangeReader, type ChangeReaderOptions } from './change-reader';
@@ -51,6 +52,21 @@ test.each(PROTOCOLS)('copies are left out, however they were committed: %j', asy
     'x=copied z=copied',
   ]);
   expect(keysIn((await cluster.clock.run(own.next())).transactions)).toEqual(['a=own n=own']);
+});
+
+test.each(PROTOCOLS)('a key that was only locked is no change: %j', async (protocol) => {
+  const cluster = await MemoryCluster.started(BOUNDS);
+  const client = cluster.client(protocol);
+  const reader = readerOf(cluster);
+  await write({ cluster, client }, 'ax', 'old');
+  await cluster.clock.run(reader.next());
+  for (const written of ['', 'b']) {
+    const transaction = await cluster.clock.run(client.begin());
+    transaction.lock(bytesOf('a'));
+    put(transaction, written);
+    expect(await cluster.clock.run(transaction.commit())).toMatchObject({ kind: 'committed' });
+  }
+  expect(keysIn((await cluster.clock.run(reader.next())).transactions)).toEqual(['b=new']);
 });
 
 test('the mark of a copy stays if another client finishes the transaction of a crashed copier', async () => {

@@ -73,6 +73,8 @@ export interface Schema {
   /** The comments of databases, by their lower-case names. */
   readonly comments?: Readonly<Record<string, string>>;
   readonly locks?: readonly TableLock[];
+  /** The last `WRITE` lock of each table, even if it was released, with the version of the schema that added it. */
+  readonly lastWriteLocks?: readonly (TableLock & { readonly version: number })[];
   readonly nextTableId: number;
   readonly jobs: readonly SchemaJob[];
   /**

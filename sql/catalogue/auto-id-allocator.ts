@@ -1,13 +1,17 @@
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
+import { concatBytes } from '#kit/bytes';
 import { decodeUint64, encodeUint64 } from '#kit/codec/uint64';
 import { sqlError } from '#kit/sql/errors';
-import { catalogueKey } from '#kit/sql/keys';
+import { catalogueKey, tablePrefix } from '#kit/sql/keys';
 import type { Table } from '#kit/sql/table';
 
 /** How many ids a node reserves at once. The unused ids are lost when the node stops. */
 const BATCH = 1_000n;
 const COUNTER_MAX = 2n ** 64n - 1n;
+
+/** `a`, beside `r` for rows and `i` for indexes. */
+const MIN_ID_TAG = 0x61;
 
 type CountedTable = Pick<Table, 'id' | 'version'>;
 
@@ -38,9 +42,14 @@ export class AutoIdAllocator {
     }
   }
 
-  /** The table has changed, perhaps by `AUTO_INCREMENT = n`. So the range stays only if the counter has not moved. */
+  /**
+   * The table has changed, perhaps by `AUTO_INCREMENT = n`. So the range stays only if the counter has not moved. Even
+   * then, n may lie within the range.
+   */
   private async checkRange({ id, version }: CountedTable, range: Range): Promise<void> {
-    if (counterOf(await this.client.getNewest(counterKey(id))) !== range.end) range.next = range.end;
+    const counter = counterOf(await this.client.getNewest(counterKey(id)));
+    const min = counter === range.end ? counterOf(await this.client.getNewest(minIdKey(id))) : range.end;
+    if (min > range.next) range.next = min;
     range.version = version;
   }
 
@@ -57,10 +66,14 @@ export class AutoIdAllocator {
   }
 
   /** The id that the next row would get if only this node inserts. Nothing is allocated. */
-  async peek({ id }: Pick<Table, 'id'>): Promise<bigint> {
-    const stored = counterOf(await this.client.getNewest(counterKey(id)));
-    const range = this.ranges.get(id);
-    return range?.end === stored ? range.next : stored;
+  async peek(table: CountedTable): Promise<bigint> {
+    for (;;) {
+      const stored = counterOf(await this.client.getNewest(counterKey(table.id)));
+      const range = this.ranges.get(table.id);
+      if (range?.end !== stored) return stored;
+      if (range.version >= table.version) return range.next;
+      await this.alone(table, () => this.checkRange(table, range));
+    }
   }
 
   /** Reserves at least `count` more ids that are at least `min`. The caller must check the range again. */
@@ -81,14 +94,36 @@ export class AutoIdAllocator {
       throw sqlError('ER_AUTOINC_READ_FAILED', 'Failed to read auto-increment value from storage engine');
     const range = await this.client.run((transaction) => takeRange(transaction, id, min, count));
     // If no other node has reserved ids since, the old range continues, and its rest is not lost.
-    if (old?.end === range.next) range.next = old.next;
-    this.ranges.set(id, { ...range, version });
+    this.ranges.set(id, old?.end === range.next ? { ...old, end: range.end } : { ...range, version });
   }
 }
 
 /** The key of a table's counter: the first id that no node has reserved, as 64 bits. */
 export function counterKey(tableId: number): Uint8Array {
   return catalogueKey(`id/${tableId}`);
+}
+
+/** The key of the table's last `AUTO_INCREMENT = n`. It is deleted together with the rows. */
+function minIdKey(id: number): Uint8Array {
+  return concatBytes(tablePrefix({ id }), Uint8Array.of(MIN_ID_TAG));
+}
+
+/** Makes the next range begin at `next`, unless the counter is already higher. */
+export async function raiseCounter(transaction: ClientTransaction, { id }: CountedTable, next: bigint): Promise<void> {
+  if (next > counterOf(await transaction.get(counterKey(id)))) transaction.put(counterKey(id), encodeCounter(next));
+}
+
+/**
+ * Like `raiseCounter`, for a table that nodes may have reserved ids for, even during this transaction. The transaction
+ * must also change the table's version. Each node then skips its ids below `next`.
+ */
+export async function skipIdsBelow(transaction: ClientTransaction, table: CountedTable, next: bigint): Promise<void> {
+  await raiseCounter(transaction, table, next);
+  transaction.put(minIdKey(table.id), encodeCounter(next));
+}
+
+function encodeCounter(next: bigint): Uint8Array {
+  return encodeUint64(next < COUNTER_MAX ? next : COUNTER_MAX);
 }
 
 function counterOf(stored: Uint8Array | undefined): bigint {

@@ -9,6 +9,11 @@ export function isSameLock(left: TableLock, right: TableLock): boolean {
   return left.node === right.node && left.connection === right.connection && left.table === right.table;
 }
 
+/** The name of a table or view in a `TableLock`. */
+export function lockNameOf({ database, name }: Pick<Table, 'database' | 'name'>): string {
+  return `${database}.${name}`.toLowerCase();
+}
+
 /** A transaction, the schema as of its start, and the tables that it writes. */
 export class TrackedTransaction {
   /** The tables that the transaction writes, and those on which its foreign keys depend, by id. */
@@ -38,10 +43,20 @@ export class TrackedTransaction {
     this.noteLocks(schema);
   }
 
-  noteLocks({ locks = [] }: Schema): void {
-    for (const lock of locks)
+  noteLocks(schema: Schema): void {
+    for (const lock of [...(schema.locks ?? []), ...this.laterWriteLocks(schema)])
       if (lock.mode === 'write' && !this.writeLocks.some((known) => isSameLock(known, lock)))
         this.writeLocks.push(lock);
+  }
+
+  /** Whether a session has locked one of the transaction's tables for writing between its start and `schema`. */
+  wasLockedUntil(schema: Schema): boolean {
+    const names = [...this.written.values()].map(lockNameOf);
+    return this.laterWriteLocks(schema).some(({ table }) => names.includes(table));
+  }
+
+  private laterWriteLocks({ lastWriteLocks = [] }: Schema): readonly TableLock[] {
+    return lastWriteLocks.filter(({ version }) => version > this.schema.version);
   }
 
   get writesTables(): boolean {

@@ -58,10 +58,16 @@ export class StatementRows {
     return this.changed.has(id) ? this.changed.get(id) : found;
   }
 
-  /** Like `RowWriter.tryToWrite`. No constraint is checked. */
+  /**
+   * Like `RowWriter.tryToWrite`. No constraint is checked. A row that is in the way is locked, because the result of an
+   * upsert or of `INSERT IGNORE` depends on that row even if it stays as it is.
+   */
   async tryToWrite(table: Table, change: RowChange): Promise<RowConflict | undefined> {
     const duplicate = await this.writerOf(table).tryToWrite(change);
-    if (duplicate !== undefined) return duplicate;
+    if (duplicate !== undefined) {
+      this.transaction.lock(rowKey(table, duplicate.handle));
+      return duplicate;
+    }
     const { old, next } = change;
     for (const finder of this.finders.values()) {
       if (finder.target.table.id !== table.id) continue;

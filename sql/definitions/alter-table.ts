@@ -5,6 +5,7 @@
 import { type Schema, type SchemaJob, withTable } from '#kit/sql/schema';
 import { type Check, type Index, type Table, autoIncrementColumn } from '#kit/sql/table';
 import { stateBefore } from '#labs/lab6b/index-states';
+import { raiseCounter, skipIdsBelow } from '#sql/catalogue/auto-id-allocator';
 import { findTable, isSameValue, withJobs } from '#sql/catalogue/schema';
 import type { ExpressionNode } from '#sql/parser/ast';
 import type { AlterTableNode } from '#sql/parser/definition-nodes';
@@ -14,7 +15,6 @@ import { checkForeignKeys, checkTable, publicIdsOf, withEntryFormat } from '#sql
 import { type AlterWork, checkMethod } from './alter-method';
 import { alteredTable } from './altered-table';
 import { canKeepStoredValues } from './column-changes';
-import { raiseCounter } from './counters';
 import type { DefinitionContext } from './definition-context';
 import { type Constraints, TableCopy, validateTable } from './existing-rows';
 import { Notes, alreadyExists, baseTableNamed, databaseNamed, isTaken } from './names';
@@ -34,13 +34,7 @@ export async function alterTable(context: DefinitionContext, node: AlterTableNod
   if (next !== undefined) await context.node.refresh();
   const counter =
     next === undefined ? undefined : { next, isLower: next < (await ids.peek(tableIn(context.node.current))) };
-  let change!: TableAlteration;
-  const affectedRows = await runPlan(context, (schema) =>
-    (change = new TableAlteration(context, schema, tableIn(schema), node, counter)).plan(),
-  );
-  // This node may have reserved ids below the new counter.
-  if (change.counter !== undefined && !change.needsCopy()) await ids.used(change.old, change.counter.next - 1n);
-  return affectedRows;
+  return runPlan(context, (schema) => new TableAlteration(context, schema, tableIn(schema), node, counter).plan());
 }
 
 /** `AUTO_INCREMENT = next`. Nodes have reserved higher ids if it `isLower`: only a new table id makes them forget. */
@@ -50,7 +44,7 @@ interface Counter {
 }
 
 class TableAlteration {
-  readonly counter: Counter | undefined;
+  private readonly counter: Counter | undefined;
   private readonly next: Table;
   private readonly isRebuild: boolean;
   private readonly notes = new Notes();
@@ -60,7 +54,7 @@ class TableAlteration {
   constructor(
     private readonly context: DefinitionContext,
     private readonly schema: Schema,
-    readonly old: Table,
+    private readonly old: Table,
     private readonly node: AlterTableNode,
     counter: Counter | undefined,
   ) {
@@ -94,7 +88,7 @@ class TableAlteration {
     return isSameValue(before, after) ? 'definition' : 'index';
   }
 
-  needsCopy(): boolean {
+  private needsCopy(): boolean {
     const { old, next } = this;
     const isKept = (id: number): boolean => id < old.columns.length && next.order.includes(id);
     const changesValues = next.order.some((id) => {
@@ -198,7 +192,7 @@ class TableAlteration {
       preparation: blocksWrites || columns.length + indexes.length > 0 ? preparation : undefined,
       publish: (newest) => this.withRemovals(newest),
       affectedRows: () => checked,
-      write: async (transaction) => (counter === undefined ? undefined : raiseCounter(transaction, next, counter.next)),
+      write: async (transaction) => (counter === undefined ? undefined : skipIdsBelow(transaction, next, counter.next)),
     };
   }
 

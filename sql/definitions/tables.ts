@@ -2,6 +2,7 @@
 import { sqlError } from '#kit/sql/errors';
 import { type Schema, type TableJob, type View, withTable } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
+import { raiseCounter } from '#sql/catalogue/auto-id-allocator';
 import {
   collationOfDatabase,
   findTable,
@@ -14,7 +15,6 @@ import {
 import type { CreateTableNode, DefinitionNode } from '#sql/parser/definition-nodes';
 import { checkForeignKeys, checkName, defineTable } from '#sql/table-definition/define-table';
 
-import { raiseCounter } from './counters';
 import type { DefinitionContext } from './definition-context';
 import { Notes, alreadyExists, baseTableNamed, databaseNamed, isTaken } from './names';
 import {

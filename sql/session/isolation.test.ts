@@ -2,6 +2,8 @@
  * Goal: where MySQL makes a statement wait for a transaction, no write is lost and no stale row decides one.
  * Method: two servers in virtual time.
  */
+import { SCHEMA_TIMES } from '#sql/catalogue/schema-times';
+
 import { twoServers } from './testing/two-servers';
 
 async function setUp() {
@@ -31,6 +33,49 @@ test('a transaction does not commit into a table that another session has locked
   await one.run('LOCK TABLES t WRITE, u READ', book(3), 'UNLOCK TABLES');
   await expect(two.run('COMMIT')).rejects.toMatchObject({ code: 1213 });
   expect(await two.run('SELECT id FROM t WHERE v = 5')).toBe('3');
+});
+
+describe.each(['before', 'during'])('a server that is paused %s a COMMIT', (moment) => {
+  /** The other server runs the statements during the pause, among 60 changes of the schema that lock only `u`. */
+  async function commitAfter(statements: string[], position: number): Promise<string | undefined> {
+    const { second, one, two, pass } = await setUp();
+    await two.run('BEGIN', book(2));
+    second.link.commitDelayMs = 200;
+    let commit = moment === 'during' ? two.start('COMMIT') : undefined;
+    await pass(100);
+    second.suspend();
+    await pass(2 * SCHEMA_TIMES.leaseMs);
+    for (let i = 0; i <= 30; i++) {
+      if (i === position) await one.run(...statements);
+      if (i < 30) await one.run('LOCK TABLES u WRITE', 'UNLOCK TABLES');
+    }
+    second.resume();
+    commit ??= two.start('COMMIT');
+    await pass(5_000);
+    return `${commit.outcome}: ${await one.run('SELECT id FROM t WHERE v = 5')}`;
+  }
+
+  test.each([0, 13, 30])(
+    'does not commit into a table that was locked for writing, after %d other locks',
+    async (n) => {
+      expect(await commitAfter(['LOCK TABLES t WRITE, u READ', book(3), 'UNLOCK TABLES'], n)).toBe('error 1213: 3');
+    },
+  );
+
+  test('commits if its table was only locked for reading', async () => {
+    expect(await commitAfter(['LOCK TABLES t READ', 'UNLOCK TABLES'], 13)).toBe('0: 2');
+  });
+});
+
+test('a transaction that has only read before the pause of its server cannot write after a missed lock', async () => {
+  const { second, one, two, pass } = await setUp();
+  await two.run('BEGIN', 'SELECT * FROM t');
+  second.suspend();
+  await one.run('LOCK TABLES t WRITE, u READ', book(3), 'UNLOCK TABLES');
+  second.resume();
+  await pass(5_000);
+  await expect(two.run(book(2), 'COMMIT')).rejects.toMatchObject({ code: 1213 });
+  expect(await two.run(book(2), 'SELECT id FROM t WHERE v = 5')).toBe('3');
 });
 
 test.each([
@@ -83,9 +128,74 @@ test('after AUTO_INCREMENT = n, no server gives a lower id', async () => {
   expect(await two.run('INSERT INTO a VALUES ()', 'SELECT IF(id < 5000, id, 5000) FROM a')).toBe('1, 2, 5000');
 });
 
+describe('AUTO_INCREMENT = n holds for a server', () => {
+  const CREATE = 'CREATE TABLE a (id INT AUTO_INCREMENT PRIMARY KEY, v INT)';
+  const [INSERT, FIRST_NEW_ID] = ['INSERT INTO a (v) VALUES (1)', 'SELECT MIN(id) FROM a WHERE v = 1'];
+  const INSERT_OLD = 'INSERT INTO a (v) VALUES (0)';
+
+  test.each([5, 25, 45, 65, 85, 105, 125])('that reserves its ids %d ms after the start of the change', async (ms) => {
+    const { first, one, two, pass } = await setUp();
+    await one.run(CREATE);
+    first.link.distanceMs = 5;
+    const change = one.start('ALTER TABLE a AUTO_INCREMENT = 500');
+    await pass(ms);
+    two.start(INSERT_OLD);
+    await pass(10_000);
+    expect(change.outcome).toBe('0');
+    expect(['500', '501']).toContain(await two.run(INSERT, FIRST_NEW_ID));
+  });
+
+  test.each([1, 2_000])('whose reserved ids end exactly at n, and that inserts %d rows', async (count) => {
+    const { one, two } = await setUp();
+    await two.run(CREATE, INSERT_OLD);
+    await one.run('ALTER TABLE a AUTO_INCREMENT = 1001');
+    expect(await two.run(INSERT + ', (1)'.repeat(count - 1), FIRST_NEW_ID)).toBe('1001');
+  });
+
+  test('that shows the table before its next insert', async () => {
+    const { one, two } = await setUp();
+    await two.run(CREATE, INSERT_OLD);
+    await one.run('ALTER TABLE a AUTO_INCREMENT = 1001');
+    expect(await two.run('SHOW CREATE TABLE a')).toContain('AUTO_INCREMENT=1001');
+  });
+
+  test('whose open transaction has written the table', async () => {
+    const { one, two } = await setUp();
+    await two.run(CREATE, 'BEGIN', INSERT_OLD);
+    await one.run('ALTER TABLE a AUTO_INCREMENT = 5000');
+    expect(await two.run(INSERT, 'COMMIT', FIRST_NEW_ID)).toBe('5000');
+  });
+
+  test('that repeats a statement after its pause', async () => {
+    const { second, one, two, pass } = await setUp();
+    await two.run(CREATE, INSERT_OLD);
+    second.link.commitDelayMs = 200;
+    two.start(INSERT);
+    await pass(100);
+    second.suspend();
+    await one.run('ALTER TABLE a AUTO_INCREMENT = 5000');
+    second.resume();
+    await pass(5_000);
+    expect(await one.run(FIRST_NEW_ID)).toBe('5000');
+  });
+
+  test('that runs the change itself, without a gap in its ids', async () => {
+    const { one } = await setUp();
+    await one.run(CREATE, INSERT_OLD, 'ALTER TABLE a AUTO_INCREMENT = 500');
+    expect(await one.run(INSERT, 'ALTER TABLE a ADD w INT', INSERT, 'SELECT id FROM a')).toBe('1, 500, 501');
+  });
+});
+
 test.each(['REPLACE', 'INSERT IGNORE'])('%s skips a generated id that another server has stored', async (verb) => {
   const { one, two } = await setUp();
   await two.run('CREATE TABLE a (k INT PRIMARY KEY, id INT AUTO_INCREMENT UNIQUE)', 'INSERT INTO a (k) VALUES (1)');
   await one.run('INSERT INTO a VALUES (2, 2)');
   expect(await two.run(`${verb} INTO a (k) VALUES (3)`, 'SELECT * FROM a ORDER BY k')).toBe('1 1, 2 2, 3 3');
+});
+
+test('a statement outside of a transaction that changes no row leaves no lock behind', async () => {
+  const { one, two } = await setUp();
+  await two.run('BEGIN', 'UPDATE t SET v = 11');
+  await one.run('UPDATE t SET v = v', 'INSERT IGNORE INTO t VALUES (1, 0)');
+  expect(await two.run('COMMIT', 'SELECT v FROM t')).toBe('11');
 });

@@ -5,7 +5,8 @@
  * A transaction has no effect before its commit. So a lock does not wait for open transactions: their commits wait for
  * a `READ` lock, and fail after a `WRITE` lock. `LOCK TABLES` returns when every server has loaded the lock, and a
  * server reports that only after its commits in flight have ended (see `SchemaNode`). A lock is valid for one term of
- * its server's lease (`LockLease`).
+ * its server's lease (`LockLease`). A server that was paused may never see a lock, so the schema also keeps the last
+ * `WRITE` lock of each table after its release.
  */
 import { Backoff } from '#cluster/client/backoff';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
@@ -15,7 +16,7 @@ import type { Schema, TableLock } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 import { type ChangeOptions, changeSchema } from '#sql/catalogue/change-schema';
 import { startTimeMs, readLeases, readLiveLeases } from '#sql/catalogue/leases';
-import { type TrackedTransaction, isSameLock } from '#sql/catalogue/tracked-transaction';
+import { type TrackedTransaction, isSameLock, lockNameOf } from '#sql/catalogue/tracked-transaction';
 import { hasUnfinishedChange } from '#sql/definitions/run-plan';
 import type { Interruption } from '#sql/executor/interruption';
 
@@ -43,7 +44,15 @@ class ServerReturned extends Error {}
 /** The longest pause between two looks at a lock, in milliseconds. */
 const POLL_MS_MAX = 200;
 
-const nameOf = ({ database, name }: Omit<TableAccess, 'mode'>): string => `${database}.${name}`.toLowerCase();
+/** Adds the locks to the next version of the schema, and records each `WRITE` lock as the last one of its table. */
+function withLocks(schema: Schema, added: readonly TableLock[]): Schema {
+  const writeLocks = added
+    .filter(({ mode }) => mode === 'write')
+    .map((lock) => ({ ...lock, version: schema.version + 1 }));
+  const byTable = new Map([...(schema.lastWriteLocks ?? []), ...writeLocks].map((lock) => [lock.table, lock]));
+  const lastWriteLocks = schema.tables.flatMap((table) => byTable.get(lockNameOf(table)) ?? []);
+  return { ...schema, locks: [...(schema.locks ?? []), ...added], lastWriteLocks };
+}
 
 /** The table locks of one session, and its view of those of the others. */
 export class TableLocks {
@@ -71,7 +80,7 @@ export class TableLocks {
     const { node, releases } = this.shared;
     await this.limits().interruption.wait(releases.untilDone(this.connection));
     const { connection } = this;
-    this.held = accesses.map((access) => ({ table: nameOf(access), mode: access.mode, node: node.id, connection }));
+    this.held = accesses.map((access) => ({ table: lockNameOf(access), mode: access.mode, node: node.id, connection }));
     try {
       for (let obstacle = await this.tryToLock(); obstacle !== undefined; obstacle = await this.tryToLock())
         await (obstacle === 'change' ? this.untilNoChange() : this.untilReleased(obstacle));
@@ -93,7 +102,7 @@ export class TableLocks {
     await changeSchema(node, (schema) => {
       other = this.held.map(({ table, mode }) => this.conflictOf(schema, table, mode)).find(Boolean);
       if (this.meetsChange(schema)) other ??= 'change';
-      return other === undefined ? { ...schema, locks: [...(schema.locks ?? []), ...this.held] } : schema;
+      return other === undefined ? withLocks(schema, this.held) : schema;
     });
     if (other === undefined) return undefined;
     await this.lease.end(hold);
@@ -102,7 +111,7 @@ export class TableLocks {
   }
 
   private meetsChange(schema: Schema): boolean {
-    const tables = schema.tables.filter((table) => this.held.some((lock) => lock.table === nameOf(table)));
+    const tables = schema.tables.filter((table) => this.held.some((lock) => lock.table === lockNameOf(table)));
     const ids = tables.map(({ id }) => id);
     return hasUnfinishedChange(schema, ids);
   }
@@ -176,7 +185,7 @@ export class TableLocks {
    */
   check(access: TableAccess, { isNamed = true, schema = this.shared.node.current } = {}): void {
     if (schema.locks === undefined && !this.isHolding) return;
-    const table = nameOf(access);
+    const table = lockNameOf(access);
     if (this.isHolding) {
       const own = this.held.filter((lock) => lock.table === table);
       if (own.length === 0 && isNamed)
@@ -210,7 +219,7 @@ export class TableLocks {
     const { node } = this.shared;
     const gate = (): Promise<void> | undefined => {
       if (node.current.locks === undefined && tracked.writeLocks.length === 0) return undefined;
-      const tables = [...(this.written.get(tracked) ?? [])].map(nameOf);
+      const tables = [...(this.written.get(tracked) ?? [])].map(lockNameOf);
       const other = tables.map((table) => this.conflictOf(node.current, table, 'write')).find(Boolean);
       if (other !== undefined) return this.untilReleased(other);
       const past = tracked.writeLocks.find((lock) => !this.isOwn(lock) && tables.includes(lock.table));

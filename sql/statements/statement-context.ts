@@ -1,3 +1,4 @@
+import type { Table } from '#kit/sql/table';
 import type { TrackedTransaction } from '#sql/catalogue/tracked-transaction';
 import type { AutoIdAllocator } from '#sql/catalogue/auto-id-allocator';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
@@ -7,7 +8,7 @@ import type { SessionSettings } from '#sql/session/settings';
 
 /** Consecutive ids that a statement has allocated. */
 export interface AllocatedIds {
-  readonly tableId: number;
+  readonly table: Table;
   readonly first: bigint;
   readonly count: bigint;
 }

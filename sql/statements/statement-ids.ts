@@ -33,13 +33,18 @@ export class StatementIds {
   }
 
   private async allocate(): Promise<void> {
-    const { ids, allocatedIds = [] } = this.context;
-    const tableId = this.table.id;
+    const { ids, node, allocatedIds = [] } = this.context;
+    // `AUTO_INCREMENT = n` also holds for a transaction that began before it, and for a retry.
+    const table = node.current.tables.find(({ id }) => id === this.table.id) ?? this.table;
     const count = BigInt(Math.max(1, this.rowsLeft ?? Math.min(2 ** this.runs, RUN_MAX)));
     const earlier = allocatedIds[this.runs];
-    const isReused = earlier?.tableId === tableId && earlier.count === count && earlier.first >= this.next;
-    const first = isReused ? earlier.first : await ids.next(this.table, count);
-    allocatedIds[this.runs++] = { tableId, first, count };
+    const isReused =
+      earlier?.table.id === table.id &&
+      earlier.table.version === table.version &&
+      earlier.count === count &&
+      earlier.first >= this.next;
+    const first = isReused ? earlier.first : await ids.next(table, count);
+    allocatedIds[this.runs++] = { table, first, count };
     [this.next, this.end] = [first, first + count];
   }
 

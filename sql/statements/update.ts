@@ -1,4 +1,5 @@
 import { SqlError, unsupported } from '#kit/sql/errors';
+import { rowKey } from '#kit/sql/keys';
 import type { RowChange, StoredRow } from '#kit/sql/row-change';
 import { type Table, autoIncrementColumn } from '#kit/sql/table';
 import type { Row, Value } from '#kit/sql/value';
@@ -85,12 +86,12 @@ function compileAssignments(
 }
 
 /**
- * Applies the assignments to the found rows, and adds those that change to `updates`. Each assignment sees the values
- * that the earlier ones have set, as in MySQL.
+ * Applies the assignments to the found rows, adds those that change to `updates`, and locks the others. Each assignment
+ * sees the values that the earlier ones have set, as in MySQL.
  * @returns the number of the table's rows that were found
  */
 async function computeAll(
-  { execution: { interruption, memory } }: StatementContext,
+  { tracked, execution: { interruption, memory } }: StatementContext,
   { source, table, values, assignments }: Target,
   rows: readonly Row[],
   updates: Update[],
@@ -110,7 +111,11 @@ async function computeAll(
       all[offset + id] = values.stored(id, given, matched);
     }
     const row = all.slice(offset, offset + table.columns.length);
-    if (values.isSame(old.row, row)) continue;
+    if (values.isSame(old.row, row)) {
+      // A concurrent write of this row must conflict, or the two statements could each keep a part of their result.
+      tracked.transaction.lock(rowKey(table, old.handle));
+      continue;
+    }
     memory.takeGrowth(old.row, row);
     values.touch(row, assigned);
     updates.push({ old, next: changedRow(table, old, row) });
