@@ -3,7 +3,7 @@ import type { Precompiled } from '#cli/debug/precompiled';
 
 import { placesBeforeEvaluation, readPrecompiled } from './javascript';
 import { process } from './process';
-import { onSourceLines, sourceColumns } from './source-layout';
+import { type ColumnFinder, withSourceColumns } from './source-layout';
 
 const PLACE = /(labs\/[\w./-]+\.ts):(\d+):(\d+)/g;
 
@@ -12,7 +12,7 @@ const PLACE = /(labs\/[\w./-]+\.ts):(\d+):(\d+)/g;
  * each file once, so it serves only one version of the code.
  */
 export function columnCorrector(): (message: string) => string {
-  const known = new Map<string, ReturnType<typeof columnsOf>>();
+  const known = new Map<string, ColumnFinder | undefined>();
   return (message) =>
     message.replace(PLACE, (place, path: string, line: string, column: string) => {
       if (!known.has(path)) known.set(path, columnsOf(readPrecompiled(`${process.cwd()}/${path}`)));
@@ -24,11 +24,12 @@ export function columnCorrector(): (message: string) => string {
 }
 
 /** `undefined` for a stub, and for a file with a syntax error, whose message already has the column of the source. */
-function columnsOf(file: Precompiled): ReturnType<typeof sourceColumns> | undefined {
+function columnsOf(file: Precompiled): ColumnFinder | undefined {
   if (file === null || 'error' in file) return undefined;
   try {
-    const [toSource, toCompiled] = [sourceColumns(file.code), placesBeforeEvaluation(onSourceLines(file.code))];
-    return (place) => toSource(toCompiled(place));
+    const { text, sourceColumnAt } = withSourceColumns(file.code);
+    const toCompiled = placesBeforeEvaluation(text);
+    return (place) => sourceColumnAt(toCompiled(place));
   } catch {
     return undefined;
   }

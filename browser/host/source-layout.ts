@@ -26,15 +26,18 @@ export function onSourceLines(code: string): string {
 }
 
 /**
- * Maps a place in the result of `onSourceLines` to its column in the source, from 0. That column is `undefined` in the
- * first line, which the loader shares with a wrapper.
+ * The result of `onSourceLines`, and a function that maps a place in it to its column in the source, from 0. That column
+ * is `undefined` in the first line, which the loader shares with a wrapper.
  * @throws as `onSourceLines` does
  */
-export function sourceColumns(code: string): (place: CodePlace) => number | undefined {
-  const { moves } = layOut(code);
-  return ({ line, column }) =>
+export function withSourceColumns(code: string): { readonly text: string; readonly sourceColumnAt: ColumnFinder } {
+  const { text, moves } = layOut(code);
+  const sourceColumnAt: ColumnFinder = ({ line, column }) =>
     line === 1 ? undefined : moves.findLast((move) => move.line === line && move.column <= column)?.sourceColumn;
+  return { text, sourceColumnAt };
 }
+
+export type ColumnFinder = (place: CodePlace) => number | undefined;
 
 /** The place of a token in the new layout, and its column in the source. */
 interface Move extends CodePlace {

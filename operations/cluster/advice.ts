@@ -84,8 +84,8 @@ function hintsAboutCode(status: ClusterStatus, record: ClusterFile, { verdict }:
     status.stores.some(({ process, answers, isPaused }) => process !== null && answers === false && !isPaused);
   const hasScheduler = status.scheduler !== null || record.scheduler === undefined;
   // A cut network or a paused store explains a missing leader better than the code does.
-  const isCut = status.stores.some(({ heardBy, isPaused }) => heardBy !== undefined || isPaused);
-  const hasLeaders = isCut || (isComplete(status.regions) && hasScheduler);
+  const isStoreUnreachable = status.stores.some(({ heardBy, isPaused }) => heardBy !== undefined || isPaused);
+  const hasLeaders = isStoreUnreachable || (isComplete(status.regions) && hasScheduler);
   const runsHere = status.stores.some(({ id, process }) => process !== null && record.addresses.has(id));
   if (!hasCrashed && !isStuck && (hasLeaders || verdict !== 'whole' || !runsHere)) return [];
   // The `cluster.json` of an earlier release does not say whose code wrote the data, so a crash is reason enough.

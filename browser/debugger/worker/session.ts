@@ -147,6 +147,7 @@ export class WorkerSession {
   /** For each of these virtual times, in microseconds: the first step at that time, or after it. */
   private async stepsAt(times: readonly number[], decisions: readonly DecisionAt[]): Promise<Map<number, number>> {
     const steps = new Map<number, number>();
+    if (times.length === 0) return steps;
     const run = await this.runWith(decisions, 0, Infinity);
     for (const micros of times.toSorted((left, right) => left - right)) {
       await run.runWhile(() => run.context.simulation.now < micros);
