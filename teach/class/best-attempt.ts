@@ -1,8 +1,10 @@
-/** `attempt: best`: which of a student's graded attempts becomes the row of the results. */
+/** Which of a student's competing attempts or commits becomes the row of the results. */
 import { type CountingWork, earlierWork } from '#teach/course/counting-work';
 import type { Assignment } from '#teach/course/course';
+import { daysLate } from '#teach/course/times';
 import { bestOf, workScore } from '#teach/course/work-score';
 
+import { groupsOf } from './downloads/findings';
 import type { ClassTest, GradedAttempt } from './results';
 import type { Submission } from './submission';
 
@@ -15,16 +17,42 @@ export async function readCommits(
   work: CountingWork,
   read: (work: CountingWork) => Promise<Submission>,
 ): Promise<readonly Submission[]> {
+  const { zone } = assignment;
   const found = [await read(work)];
-  for (;;) {
-    const { repository, timing } = found[0]!;
-    const earlier = repository && earlierWork(assignment, work, timing?.daysLate ?? 0);
-    const submission = earlier && (await read(earlier));
-    // The search ends at a commit that lacks the work, or if it is the upload of the address that is late.
-    if (submission?.timing === undefined || submission.problem !== undefined) return found;
-    if (found.some((each) => each.repository?.commit === submission.repository?.commit)) return found;
-    found.unshift(submission);
+  let days = found[0]!.repository === undefined ? 0 : (found[0]!.timing?.daysLate ?? 0);
+  for (let earlier; (earlier = earlierWork(assignment, work, days));) {
+    const submission = await read(earlier);
+    const { repository, timing, problem, isUntouched } = submission;
+    if (repository === undefined) break;
+    // If it is the upload of the address that is late, the same commit comes again.
+    const isNew = found.every((each) => each.repository?.commit !== repository.commit);
+    if (isNew && timing !== undefined && problem === undefined && isUntouched !== true) found.unshift(submission);
+    // A commit without usable work must not hide the ones before it. The days without a change need no reading.
+    const changed = timing ? (timing.daysLate ?? 0) : daysLate(Date.parse(repository.time), work.competesFrom!, zone);
+    days = isNew && changed < days ? changed : 0;
   }
+  return found;
+}
+
+/**
+ * Grades the attempts that can be the best, and returns their outcomes. A commit cannot beat an earlier one that passes
+ * all tests, whatever the course file says later. The last commit is always graded, because `term` compares with it.
+ */
+export async function gradeRivals(
+  attempts: readonly Submission[],
+  tests: readonly ClassTest[],
+  grade: (attempt: Submission) => Promise<AttemptOutcome>,
+): Promise<ReadonlyMap<Submission, AttemptOutcome>> {
+  const gradeCommits = async (commits: readonly Submission[]): Promise<[Submission, AttemptOutcome][]> => {
+    const outcomes: [Submission, AttemptOutcome][] = [];
+    for (const commit of commits) {
+      const isBeaten = outcomes.some(([, passed]) => typeof passed !== 'string' && passed.length === tests.length);
+      if (!isBeaten || commit === commits.at(-1)) outcomes.push([commit, await grade(commit)]);
+    }
+    return outcomes;
+  };
+  const uploads = groupsOf(attempts, ({ attempt }) => String(attempt!.number));
+  return new Map((await Promise.all(uploads.map(gradeCommits))).flat());
 }
 
 /** `attempt 2`, or `commit 0123456789ab`. */
@@ -48,12 +76,13 @@ export function standIn(attempts: readonly Submission[], works: readonly Countin
   };
 }
 
-/** @param outcomes in the order of the attempts */
+/** @param rivals the oldest first */
 export function bestAttempt(
-  { assignment, attempts }: NonNullable<Submission['rivals']>,
+  assignment: Assignment,
   tests: readonly ClassTest[],
-  outcomes: readonly AttemptOutcome[],
+  rivals: ReadonlyMap<Submission, AttemptOutcome>,
 ): { submission: Submission; gradedAttempts: readonly GradedAttempt[] } {
+  const [attempts, outcomes] = [[...rivals.keys()], [...rivals.values()]];
   const gradedAttempts = attempts.map(({ attempt, repository }, i) => {
     const outcome = outcomes[i]!;
     return { number: attempt!.number, repository, passed: typeof outcome === 'string' ? null : outcome };

@@ -10,7 +10,7 @@ import { diskRemedy } from '#server/leveldb/level-error';
 import { passedTests } from '#teach/course/work-score';
 import { assumedFiles, hashOfFiles } from '#teach/hand-in/part-files';
 
-import { type AttemptOutcome, bestAttempt, needsInstructor } from './best-attempt';
+import { type AttemptOutcome, bestAttempt, gradeRivals, needsInstructor } from './best-attempt';
 import type { ClassFolder, FinishedSubmission } from './class-folder';
 import { classOptions } from './jobs/class-options';
 import { type Job, type JobEnd, type JobQueue, encodeFiles } from './jobs/job';
@@ -60,10 +60,11 @@ export async function gradeClass(
   const begun = process.hrtime.bigint();
   const grading = new ClassGrading(settings);
   const stored = settings.refusal && (await grading.requireStored(submissions, settings.refusal));
-  const checked =
-    stored ?? settings.checkTypes(filesByHash(submissions.flatMap((each) => each.rivals?.attempts ?? each)));
-  const finished = await Promise.all(submissions.map((submission) => grading.grade(submission)));
-  const typeErrors = await checked;
+  const chosen = submissions.map((submission) => grading.choose(submission));
+  const [finished, typeErrors] = await Promise.all([
+    Promise.all(chosen.map(async (each) => grading.grade(await each))),
+    stored ?? Promise.all(chosen).then((all) => settings.checkTypes(filesByHash(all))),
+  ]);
   finished.sort((left, right) => (left.result.key < right.result.key ? -1 : 1));
   const results: ClassResults = {
     schema: 1,
@@ -79,7 +80,13 @@ export async function gradeClass(
   return results;
 }
 
-function filesByHash(submissions: readonly Submission[]): ReadonlyMap<string, Submission['files']> {
+/** The work that becomes a row, and the attempts with which it has competed. */
+interface ChosenWork extends Pick<SubmissionResult, 'gradedAttempts'> {
+  readonly submission: Submission;
+}
+
+function filesByHash(chosen: readonly ChosenWork[]): ReadonlyMap<string, Submission['files']> {
+  const submissions = chosen.map(({ submission }) => submission);
   return new Map(submissions.filter(({ files }) => files.size > 0).map(({ files }) => [hashOfFiles(files), files]));
 }
 
@@ -148,7 +155,7 @@ class ClassGrading {
     const rows = readClassFile(join(folder.path, CLASS_FILE))?.submissions ?? [];
     const checked = new Map(rows.map(({ filesHash, typeErrors }) => [filesHash, typeErrors]));
     for (const each of submissions) {
-      const { submission = each } = (await this.bestOfRivals(each)) ?? {};
+      const { submission } = await this.choose(each);
       const { head, inputs } = this.describe(submission);
       const needsGrade = submission.problem === undefined && !this.ifReusable(folder.finished(head, inputs));
       if (head.filesHash !== null && (needsGrade || !checked.has(head.filesHash))) throw refusal;
@@ -156,19 +163,17 @@ class ClassGrading {
     return checked;
   }
 
-  async grade(submission: Submission): Promise<FinishedSubmission> {
-    const { people, byHand, personal, rosterProblem, namesake } = submission;
-    const best = await this.bestOfRivals(submission);
-    if (best === undefined) return this.gradeOne(submission);
-    const chosen = { ...best.submission, people, byHand, personal, rosterProblem, namesake };
-    const { result, times } = await this.gradeOne(chosen);
-    return { result: { ...result, gradedAttempts: best.gradedAttempts }, times };
+  async choose(submission: Submission): Promise<ChosenWork> {
+    const { rivals, people, byHand, personal, rosterProblem, namesake } = submission;
+    if (rivals === undefined || needsInstructor(submission)) return { submission };
+    const outcomes = await gradeRivals(rivals.attempts, this.tests, (each) => this.tryAttempt(each));
+    const best = bestAttempt(rivals.assignment, this.tests, outcomes);
+    return { ...best, submission: { ...best.submission, people, byHand, personal, rosterProblem, namesake } };
   }
 
-  private async bestOfRivals(submission: Submission): Promise<ReturnType<typeof bestAttempt> | undefined> {
-    const { rivals } = submission;
-    if (rivals === undefined || needsInstructor(submission)) return undefined;
-    return bestAttempt(rivals, this.tests, await Promise.all(rivals.attempts.map((each) => this.tryAttempt(each))));
+  async grade({ submission, gradedAttempts }: ChosenWork): Promise<FinishedSubmission> {
+    const { result, times } = await this.gradeOne(submission);
+    return { result: gradedAttempts === undefined ? result : { ...result, gradedAttempts }, times };
   }
 
   /** Grades an attempt without writing its files. */

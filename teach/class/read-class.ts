@@ -135,9 +135,10 @@ export async function submissionOf(
   const readOne = (work: CountingWork): Promise<Submission> => readAttempt(student, key, options, { work, named });
   const attempts: Submission[] = [];
   for (const work of works) attempts.push(...(await readCommits(assignment, work, readOne)));
-  if (attempts.length === 1 && settings.use !== undefined) return attempts[0]!;
-  if (attempts.length === 1)
-    return withEarlierCode(attempts[0]!, student, partCount, (attempt) => read(attempt, usual));
+  let last = attempts.at(-1)!;
+  if (works.length === 1 && settings.use === undefined)
+    last = await withEarlierCode(last, student, partCount, (attempt) => read(attempt, usual));
+  if (attempts.length === 1 || (works.length === 1 && last.problem !== undefined)) return last;
   return { ...standIn(attempts, works), rivals: { assignment, attempts } };
 }
 
@@ -184,6 +185,7 @@ async function readAttempt(
       })),
       commit: work.commitRule,
       use: work.options.use,
+      takesBestCommit: options.assignment!.commit === 'best',
     },
     account: [...account, ...others],
     notes: [...student.notes, ...(attempt.notes ?? []), ...(work?.notes ?? []), ...notes, ...(timing?.notes ?? [])],

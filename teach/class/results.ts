@@ -157,6 +157,8 @@ export interface WorkChoice {
   readonly commit: string;
   /** The student's setting `use`. */
   readonly use?: string;
+  /** Whether the assignment sets none of `attempt`, `commit` and `revision`. Missing in versions up to 0.11.0. */
+  readonly takesBestCommit?: boolean;
 }
 
 export interface RecordedAttempt extends PlatformDeadline, Omit<CountedAttempt, 'number' | 'count'> {
@@ -213,7 +215,7 @@ export interface SubmissionResult extends SubmissionOrigin {
   readonly costs?: readonly SubmissionCosts[];
   /** Why only `npx typekv term` can give the score. */
   readonly leftToTerm?: string;
-  /** All attempts that were graded. Only with `attempt: best`, and only if there are several. */
+  /** All attempts that were graded. Only if several attempts or commits compete. */
   readonly gradedAttempts?: readonly GradedAttempt[];
   /** SHA-256 of the student's files, in hexadecimal digits; `null` if there are none. Equal files have equal hashes. */
   readonly filesHash: string | null;

@@ -15,7 +15,7 @@ export interface Submission extends SubmissionOrigin {
   readonly problem?: { readonly state: Exclude<SubmissionState, 'graded' | 'no verdict'>; readonly reason: string };
   /** How late it is by the course file. Only with a course file. */
   readonly timing?: WorkTiming;
-  /** With `attempt: best`, all attempts that may count, the oldest first. The row itself is one of them. */
+  /** If the best attempt or commit counts, all that compete, the oldest first. The row itself is one of them. */
   readonly rivals?: { readonly assignment: Assignment; readonly attempts: readonly Submission[] };
 }
 

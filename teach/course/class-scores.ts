@@ -1,7 +1,7 @@
 import type { Course } from '#grader/catalogue/course';
 import { isExcused, needsScore } from '#teach/class/personal-grades';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
-import type { FoundClass } from '#teach/class/submission';
+import type { FoundClass, Submission } from '#teach/class/submission';
 import { ownTestsHash } from '#teach/own-tests/same-tests';
 
 import type { Assignment } from './course';
@@ -34,22 +34,24 @@ export function withScores(
       ...(byHand === undefined ? [] : [handNote(byHand)]),
       ...(isExcused(result) ? [excuseNote({})] : []),
     ];
-    const best = submission?.rivals?.attempts.find(
-      ({ attempt, repository }) =>
-        attempt!.number === result.attempt!.number && repository?.commit === result.repository?.commit,
-    );
-    const timing = (best ?? submission)?.timing;
+    const findRival = (number?: number, commit?: string): Submission | undefined =>
+      submission?.rivals?.attempts.find((each) => each.attempt!.number === number && each.repository?.commit === commit);
+    const timing = (findRival(result.attempt?.number, result.repository?.commit) ?? submission)?.timing;
     if (result.state !== 'graded' || timing === undefined) {
       const leftToTerm = byHand?.score === undefined ? undefined : 'The course file gives the score by hand.';
       return { ...result, leftToTerm, notes: [...result.notes, ...handNotes] };
     }
     const work = workScore(assignment, results.tests, passedTests(result), timing);
+    const rivals = result.gradedAttempts?.flatMap(({ number, repository, passed }) => {
+      const own = findRival(number, repository?.commit)!.timing!;
+      return passed === null ? [] : { ...workScore(assignment, results.tests, passed, own), repository };
+    });
     const score = withHandPoints(work.score, byHand);
     const days = timing.daysLate ?? 0;
     const otherNotes = result.notes.filter((note) => !timing.notes.includes(note));
     const isOpen = days > 0 && score === undefined && needsScore(result);
     return {
-      ...checked(result, { ...work, assignment, repository: result.repository }),
+      ...checked(result, { ...work, assignment, repository: result.repository, rivals }),
       score: result.personal?.every(({ state }) => state === 'excused') === true ? undefined : score,
       lateness:
         days === 0 || work.score === undefined ? undefined : { days, penalty: rounded(work.before - work.score) },

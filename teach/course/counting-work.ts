@@ -22,10 +22,10 @@ export interface CountingWork {
   /** The position of the attempt. The oldest is 1. */
   readonly number: number;
   /** For the reader of the hand-in. */
-  readonly options: Pick<HandInOptions, 'commit' | 'use' | 'printTime'>;
+  readonly options: Pick<HandInOptions, 'commit' | 'use' | 'printTime' | 'hasLaterRival'>;
   /** The rule that chooses the commit, as a text that is equal for equal rules. */
   readonly commitRule: string;
-  /** With `attempt: best`, the student's deadline. The commits from there on compete, too. */
+  /** If the best commit counts, the student's deadline. The commits from there on compete. */
   readonly competesFrom?: number;
   /** The settings that apply to this attempt. */
   readonly settings: RowSettings;
@@ -72,7 +72,8 @@ export function countingWorks(
   // A stated time is that of the named revision itself.
   const limit = closing === undefined || stated !== undefined ? {} : { until: new Date(closing) };
   const chosen = typeof commit === 'object' ? { ...commit, ...limit } : dated;
-  const competesFrom = rivals.length > 0 && commit === 'last' && stated === undefined ? deadline : undefined;
+  const takesBestCommit = commit === 'best' || (commit === 'last' && rivals.length > 0);
+  const competesFrom = takesBestCommit && stated === undefined ? deadline : undefined;
   const number = (each: Attempt): number => attempts.indexOf(each) + 1;
   return (rivals.length > 1 ? rivals : [named(usual) ?? usual]).map((attempt) => {
     const why = attempt === usual || rivals.length > 1 ? rule : `use: ${row.use}`;
@@ -124,11 +125,12 @@ export function limitOfRule(rule: string): number | undefined {
   return time === undefined ? undefined : Date.parse(time);
 }
 
-/** With `attempt: best`, a late commit competes with the last commit before its late day. */
+/** If the best commit counts, a late commit competes with the last commit before its late day. */
 export function earlierWork({ zone }: Assignment, work: CountingWork, days: number): CountingWork | undefined {
   const { competesFrom, options } = work;
   if (competesFrom === undefined || days === 0) return undefined;
-  return { ...work, options: { ...options, commit: { before: new Date(plusDays(competesFrom, days - 1, zone)) } } };
+  const before = new Date(plusDays(competesFrom, days - 1, zone));
+  return { ...work, options: { ...options, commit: { before }, hasLaterRival: true } };
 }
 
 /** Whether `use` has the name of a file of an attempt, as the student or the download calls it, or its address. */

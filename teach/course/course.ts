@@ -33,8 +33,8 @@ export interface Assignment {
   /** Whether a hand-in is on time if the download says nothing about its time. */
   readonly isUndatedOnTime: boolean;
   readonly attempt: 'last' | 'first' | 'last-on-time' | 'best';
-  /** A revision is a tag or a branch. */
-  readonly commit: 'last' | 'last-on-time' | { readonly revision: string };
+  /** A revision is a tag or a branch. `best` applies if the file sets none of `attempt`, `commit` and `revision`. */
+  readonly commit: 'best' | 'last' | 'last-on-time' | { readonly revision: string };
   readonly students: readonly StudentSettings[];
   readonly confirmations?: readonly Confirmation[];
   readonly tests: readonly OwnTestFile[];

@@ -10,9 +10,8 @@ import { type GradescopePolicy, hashOfEmail } from './gradescope-score';
 
 /** @throws UsageError for a setting that cannot take effect on Gradescope */
 export function gradescopePolicy(assignment: Assignment): GradescopePolicy {
-  const { name, place, zone, parts, deadline, late, attempt, commit, students } = assignment;
-  const choice =
-    attempt !== 'last' ? 'attempt' : commit === 'last' ? undefined : typeof commit === 'object' ? 'revision' : 'commit';
+  const { name, place, zone, parts, deadline, late, students } = assignment;
+  const choice = keyThatChooses(assignment);
   if (choice !== undefined)
     throw new UsageError(
       `${place}: ${name}: the key ${choice} cannot take effect on Gradescope, which grades each upload and counts ` +
@@ -26,6 +25,13 @@ export function gradescopePolicy(assignment: Assignment): GradescopePolicy {
     throw new UsageError(visibleText(`${at}: ${id}: on Gradescope, an extension needs the student's email address.`));
   });
   return { zone, parts, deadline, late, salt, extensions };
+}
+
+/** The key that asks for other work than the last upload. An upload has no commits, so the best one is the last. */
+function keyThatChooses({ attempt, commit }: Assignment): string | undefined {
+  if (attempt !== 'last') return 'attempt';
+  if (typeof commit === 'object') return 'revision';
+  return commit === 'last-on-time' ? 'commit' : undefined;
 }
 
 /** These keys need the other assignments, or decisions that are made after the upload. */

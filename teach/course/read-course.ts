@@ -117,7 +117,7 @@ function assignmentOf(setting: Setting, course: CourseFile): Assignment {
   (fields['out-of'] ?? fields.reason)?.refuse('this key is only for an assignment without parts, such as an exam.');
   const deadline = fields.deadline && deadlineOf(fields.deadline, course);
   const attempt = fields.attempt?.oneOf(['last', 'first', 'last-on-time', 'best']) ?? 'last';
-  const commit = fields.commit?.oneOf(['last', 'last-on-time']) ?? 'last';
+  const commit = fields.commit?.oneOf(['last', 'last-on-time']) ?? (fields.attempt === undefined ? 'best' : 'last');
   if (fields.commit !== undefined) fields.revision?.refuse('commit also chooses the commit. Keep one of the two keys.');
   if (deadline === undefined) {
     const onTime = [fields.attempt, fields.commit].find((field) => field?.text() === 'last-on-time');

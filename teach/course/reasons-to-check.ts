@@ -12,6 +12,8 @@ import type { WorkScore } from './work-score';
 export interface ScoredWork extends WorkScore {
   readonly assignment: Assignment;
   readonly repository?: RepositoryCommit;
+  /** The attempts or commits with which it has competed. */
+  readonly rivals?: readonly Omit<ScoredWork, 'assignment'>[];
 }
 
 type TimedWork = Pick<ScoredWork, 'assignment' | 'timing'>;
@@ -27,10 +29,23 @@ export function reasonsToCheck(row: SubmissionResult, work?: ScoredWork): string
     isZero ? aboutZero(row) : work?.score === 0 && aboutFullPenalty(work),
     aboutBrokenPart(row),
     aboutLeftOut(row, work, isZero),
-    work && aboutLateness(row, work),
-    work && aboutRewrittenCommit(work),
+    work && aboutTime(row, work),
+    work && aboutLateRival(row, work),
   ];
   return reasons.filter(Boolean).join(' ') || undefined;
+}
+
+function aboutTime(row: SubmissionOrigin, work: ScoredWork): string {
+  return [aboutLateness(row, work), aboutRewrittenCommit(work)].filter(Boolean).join(' ');
+}
+
+/** Work with more points may have lost only because its time is wrong. */
+function aboutLateRival(row: SubmissionOrigin, work: ScoredWork): string | undefined {
+  const { assignment, rivals = [] } = work;
+  if (aboutTime(row, work) !== '') return undefined;
+  const better = rivals.filter(({ before, timing }) => before > work.before && timing.daysLate !== null);
+  const reason = better.map((rival) => aboutTime(row, { ...rival, assignment })).findLast(Boolean);
+  return reason && `Later work has more points, and loses by its late days. ${reason}`;
 }
 
 /** A hand-in with only the name of a stored row gets a row of its own. Both are doubtful while both exist. */

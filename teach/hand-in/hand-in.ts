@@ -35,6 +35,8 @@ export interface HandInOptions {
    * branch, take the last commit that is not later than `until`, if it has one.
    */
   readonly commit?: { readonly before: Date } | { readonly revision: string; readonly until?: Date };
+  /** Whether a later commit is graded, too. A part that has work only there then needs no decision. */
+  readonly hasLaterRival?: boolean;
   /**
    * Whether two versions of a file have the same code. A commit that changes no code is no change. Default: the bytes
    * must be equal. The caller provides it, so that the autograder for Gradescope needs no parser.

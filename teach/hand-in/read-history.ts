@@ -52,7 +52,7 @@ export async function readHistory(commits: Commits, taken: readonly Taken[], opt
     ...(Object.keys(lastChanges).length > 0 && { lastChanges }),
     ...(isLatest && { isLatest }),
     ...describeLeftOut(later, options),
-    workElsewhere: await findWork(commits, untouchedParts(options, taken), options),
+    workElsewhere: options.hasLaterRival ? undefined : await findWork(commits, untouchedParts(options, taken), options),
     notes,
   };
 }

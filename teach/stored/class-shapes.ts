@@ -144,6 +144,7 @@ const origin: Record<keyof Results.SubmissionOrigin, Check> = {
       ),
       commit: text,
       use: maybeText,
+      takesBestCommit: maybeFlag,
     }),
   ),
   byHand: optional(fields<HandPoints>({ ...handPoints, reason: text })),

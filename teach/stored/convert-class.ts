@@ -7,7 +7,8 @@ import { findTest } from '#grader/catalogue/suites';
 import { SAFETY_PROPERTIES } from '#grader/run/safety-names';
 import { isCourseRule } from '#grader/run/unsafe';
 import { treeFiles } from '#server/system/list-files';
-import type { ClassResults, SubmissionTest } from '#teach/class/results';
+import type { ClassResults, SubmissionOrigin, SubmissionTest } from '#teach/class/results';
+import type { Assignment } from '#teach/course/course';
 
 import type { StoredResults } from './class-shapes';
 
@@ -50,6 +51,12 @@ const WRITTEN_WITHOUT_LIST = /^(?:results\.json|labs\/.*\.ts|reports\/lab\w+-[\w
 /** The first versions kept no list of the files that they wrote into the folder of a submission. */
 export function unlistedFiles(home: string): readonly string[] {
   return treeFiles(home, '.').filter((name) => WRITTEN_WITHOUT_LIST.test(name));
+}
+
+/** In versions up to 0.11.0, the last commit counted by default. Their rows keep that rule until they are graded again. */
+export function withDefaultsOf({ choice }: SubmissionOrigin, assignment: Assignment): Assignment {
+  const hasOldDefault = assignment.commit === 'best' && choice?.takesBestCommit === undefined;
+  return hasOldDefault ? { ...assignment, commit: 'last' } : assignment;
 }
 
 /** Versions up to 0.10.0 withheld no score, so the instructor may have imported those of their rows long ago. */

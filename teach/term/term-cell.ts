@@ -3,15 +3,16 @@ import { quantity } from '#kit/quantity';
 import { nameWithId } from '#teach/class/describe';
 import { whyWithheld } from '#teach/course/confirmations';
 import type { RowSettings } from '#teach/course/counting-work';
-import type { Assignment, PersonalSettings } from '#teach/course/course';
+import type { Assignment, HandPoints, PersonalSettings } from '#teach/course/course';
 import { aboutOtherHandIn, reasonsToCheck } from '#teach/course/reasons-to-check';
+import { rounded } from '#teach/course/score';
 import { timeText } from '#teach/course/times';
 import { type WorkScore, droppedNotes, excuseNote, handNote, withHandPoints } from '#teach/course/work-score';
 import { predatesConfirmations } from '#teach/stored/convert-class';
 
 import { type CellRecord, type Reading, describeOptions, readingOf, testsAndSeeds } from './cell-record';
 import { ENTER_WITHDRAWN, type OwnedRow, type TermPerson } from './match-people';
-import { type CountedWork, rowScore } from './row-score';
+import { type CountedWork, type RowScore, rowScore } from './row-score';
 
 /** An assignment with its hand-ins and settings, by person. */
 export interface Sheet {
@@ -48,11 +49,36 @@ const NOTHING: Range = [0, 0];
 const EXCUSED_WITH_POINTS =
   'The student is excused, so the points by hand in the course file do not count. Remove one of the two.';
 
-/** @param left what is left of the student's budget: at least and at most */
-export function recordOf(sheet: Sheet, person: TermPerson, left: Range): CellRecord {
+/** A student's late budget before an assignment. */
+export interface Budget {
+  /** What is left: at least and at most. */
+  readonly left: Range;
+  /** The sum of the student's later scores, if this assignment leaves them this much. */
+  readonly laterTotal: (left: number) => number;
+}
+
+/** The sum of a student's scores from this assignment on. A doubtful score counts, and a gap gives and spends nothing. */
+export function totalFrom(sheet: Sheet, person: TermPerson, left: number, laterTotal: Budget['laterTotal']): number {
+  const entry = sheet.entries.get(person)!;
+  const { work } = entry.personal.excuse ? {} : outcomeOf(sheet, entry, { left: [left, left], laterTotal });
+  return work === undefined ? laterTotal(left) : totalWith(work, entry, left, laterTotal);
+}
+
+function totalWith(work: WorkScore, entry: SheetEntry, left: number, laterTotal: Budget['laterTotal']): number {
+  const { byHand, given } = handPointsOf(entry);
+  return rounded(byHand.reduce(withHandPoints, work.score)! + laterTotal(given === 0 ? left : left - work.spent));
+}
+
+/** The points by hand for the group and for this member, and the score that they give instead of that of the work. */
+function handPointsOf({ settings, personal }: SheetEntry): { byHand: readonly HandPoints[]; given?: number } {
+  const byHand = [settings.byHand, personal.byHand].filter((points) => points !== undefined);
+  return { byHand, given: byHand.findLast((points) => points.score !== undefined)?.score };
+}
+
+export function recordOf(sheet: Sheet, person: TermPerson, budget: Budget): CellRecord {
   const entry = sheet.entries.get(person)!;
   const { excuse, byHand, isWithdrawn } = entry.personal;
-  const record = scoredRecord(sheet, entry, left);
+  const record = scoredRecord(sheet, entry, budget);
   if (isWithdrawn === true && excuse === undefined) return { ...record, state: 'withdrawn', toDo: undefined };
   if (excuse === undefined) return record;
   const own = entry.handIns.every(({ owners }) => owners.length === 1) ? record.byHand[0] : byHand;
@@ -60,11 +86,10 @@ export function recordOf(sheet: Sheet, person: TermPerson, left: Range): CellRec
   return { state: 'excused', toDo, spent: NOTHING, byHand: [], notes: [excuseNote(excuse)] };
 }
 
-function scoredRecord(sheet: Sheet, entry: SheetEntry, left: Range): CellRecord {
+function scoredRecord(sheet: Sheet, entry: SheetEntry, budget: Budget): CellRecord {
   const { assignment } = sheet;
-  const byHand = [entry.settings.byHand, entry.personal.byHand].filter((points) => points !== undefined);
-  const given = byHand.findLast((points) => points.score !== undefined)?.score;
-  const { reading, work, gap, spent } = outcomeOf(sheet, entry, left, given !== undefined);
+  const { byHand, given } = handPointsOf(entry);
+  const { reading, work, gap, spent } = outcomeOf(sheet, entry, budget);
   const score = byHand.reduce(withHandPoints, work?.score);
   const notes = [...(work === undefined ? [] : [...work.notes, ...droppedNotes(assignment)]), ...byHand.map(handNote)];
   const record = { reading, score, spent, byHand, notes };
@@ -112,14 +137,15 @@ function withoutHandIn({ zone }: Assignment, { extension }: RowSettings): string
   );
 }
 
-function outcomeOf(sheet: Sheet, { handIns, settings }: SheetEntry, left: Range, hasScoreByHand: boolean): Outcome {
+function outcomeOf(sheet: Sheet, entry: SheetEntry, { left, laterTotal }: Budget): Outcome {
+  const { handIns, settings } = entry;
   const { assignment, isGraded, hasStrays } = sheet;
   const { budget, lastDay, freeDays } = assignment.late;
   // A day has 25 hours when the clocks go back.
   const usable = budget?.unit === 'hour' ? (lastDay - freeDays) * 24 + 1 : lastDay - freeDays;
   const unknown: Range = [0, budget === undefined ? 0 : Math.min(usable, budget.max ?? Infinity)];
   // Unsettled work that gets a score by hand spends nothing. Graded work spends, unless that score is 0.
-  const unsettled = hasScoreByHand ? NOTHING : unknown;
+  const unsettled = handPointsOf(entry).given === undefined ? unknown : NOTHING;
   const [handIn, other] = handIns;
   if (assignment.parts.length === 0) return { gap: 'The course file has no score for the student.', spent: NOTHING };
   if (!isGraded) return { gap: NO_FOLDER, spent: unknown };
@@ -129,8 +155,10 @@ function outcomeOf(sheet: Sheet, { handIns, settings }: SheetEntry, left: Range,
     return { gap: `There are several hand-ins: ${places.join(' and ')}.`, spent: unsettled };
   }
   const reading = readingOf(handIn);
-  const poor = rowScore(reading, { ...settings, budgetLeft: left[0] });
-  const rich = rowScore(reading, { ...settings, budgetLeft: left[1] });
+  const scoreWith = (budgetLeft: number): RowScore =>
+    rowScore(reading, { ...settings, budgetLeft }, (work) => totalWith(work, entry, budgetLeft, laterTotal));
+  const rich = scoreWith(left[1]);
+  const poor = left[0] === left[1] ? rich : scoreWith(left[0]);
   if ('gap' in rich) return { gap: rich.gap, spent: rich.isOutdated ? unknown : unsettled };
   if ('gap' in poor || poor.score !== rich.score) return { gap: EARLIER_GAP, spent: [0, rich.spent] };
   return { reading, work: rich, spent: spentBy(poor, rich) };

@@ -8,7 +8,7 @@ import { rounded } from '#teach/course/score';
 import type { CellRecord } from './cell-record';
 import type { TermPerson } from './match-people';
 import { namesInCourse } from './roster-entry';
-import { type Sheet, recordOf } from './term-cell';
+import { type Budget, type Sheet, recordOf, totalFrom } from './term-cell';
 import { type TermFacts, sheetOf } from './term-sheet';
 
 export interface TermTable {
@@ -61,14 +61,16 @@ export function termTable(
     .filter((each) => shown.includes(each) || (each.late.budget !== undefined && dueOf(each) < lastDue))
     .map((assignment) => sheetOf(assignment, { ...facts, known, withdrawn }));
   const columns = sheets.filter(({ assignment }) => shown.includes(assignment));
+  const byDeadline = sheets.toSorted((one, other) => dueOf(one.assignment) - dueOf(other.assignment));
   const { lateBudget } = all[0]!;
   const budgets = matchBudgets(lateBudget, [...known.values()]);
   const rows = people.map((person, i): TermRow => {
     const amount = budgets.amounts[i]!;
     const cells = new Map<Sheet, CellRecord>();
     let [leftMin, leftMax] = [amount, amount];
-    for (const sheet of sheets.toSorted((one, other) => dueOf(one.assignment) - dueOf(other.assignment))) {
-      const cell = recordOf(sheet, person, [leftMin, leftMax]);
+    const totals = laterTotals(byDeadline, person);
+    for (const [j, sheet] of byDeadline.entries()) {
+      const cell = recordOf(sheet, person, { left: [leftMin, leftMax], laterTotal: totals[j]! });
       cells.set(sheet, cell);
       [leftMin, leftMax] = [Math.max(0, leftMin - cell.spent[1]), Math.max(0, leftMax - cell.spent[0])];
     }
@@ -88,6 +90,19 @@ export function termTable(
     unit: lateBudget?.unit,
     courseProblems: [...budgets.problems, ...named.problems, ...columns.flatMap(({ problems }) => problems)],
   };
+}
+
+/** For each sheet, the sum of the later scores. The results are memoized, because many choices leave the same budget. */
+function laterTotals(sheets: readonly Sheet[], person: TermPerson): readonly Budget['laterTotal'][] {
+  const totals: Budget['laterTotal'][] = [() => 0];
+  for (const sheet of sheets.slice(1).toReversed()) {
+    const [later, known] = [totals[0]!, new Map<number, number>()];
+    totals.unshift((left) => {
+      if (!known.has(left)) known.set(left, totalFrom(sheet, person, left, later));
+      return known.get(left)!;
+    });
+  }
+  return totals;
 }
 
 function dueOf({ deadline }: Assignment): number {

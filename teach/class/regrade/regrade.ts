@@ -16,14 +16,14 @@ import type { FoundClass, Submission } from '#teach/class/submission';
 import type { RowSettings } from '#teach/course/counting-work';
 import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 import { hasSameOwnTests, ownSourcesHash } from '#teach/own-tests/same-tests';
-import { predatesConfirmations } from '#teach/stored/convert-class';
+import { predatesConfirmations, withDefaultsOf } from '#teach/stored/convert-class';
 import { readSavedClass } from '#teach/stored/read-saved-class';
 
 import { type RowHistory, historyWithoutHandIn } from './change-log';
 import { changedGrade } from './changed-grades';
 import { type CurrentRow, type RunSettings, checkKept, checkNotTooLate } from './check-kept';
 import { RowPlan } from './row-plan';
-import { differentRules, rowRules } from './row-rules';
+import { type RowRules, differentRules, rowRules } from './row-rules';
 import { type ClassRecord, type RowRecord, type SavedClass, type SavedRow, forRecord } from './saved-class';
 
 const OTHER_TYPEKV = 'Another version of TypeKV has graded this hand-in.';
@@ -60,14 +60,19 @@ export class Regrade {
     settings: readonly RowSettings[] = [],
   ): readonly (Submission | undefined)[] {
     const hasSameTests = this.saved === undefined || hasSameOwnTests(this.saved.ownTests, this.run.selection.course);
+    const { assignment } = this.run;
     students.forEach((student, i) => {
       const kept = this.plan.kept[i - this.plan.matches.length];
       const saved = kept ?? this.plan.matches[i]?.row;
       const { typekv, version } = kept ?? { typekv: this.run.typekv, version: VERSION };
-      const [rules, roster] = [rowRules(this.run.assignment, settings[i]), rosterHash(student)];
+      const rulesFor = (row?: SavedRow): RowRules =>
+        rowRules(assignment && row ? withDefaultsOf(row.result, assignment) : assignment, settings[i]);
+      const [rules, roster] = [rulesFor(kept), rosterHash(student)];
       this.records.set(keys[i]!, { student: forRecord(this.plan.students[i]!), rules, roster, typekv, version });
       const changedRules =
-        saved?.rules === undefined ? [] : [...differentRules(saved.rules, rules), ...(hasSameTests ? [] : ['tests'])];
+        saved?.rules === undefined
+          ? []
+          : [...differentRules(saved.rules, rulesFor(saved)), ...(hasSameTests ? [] : ['tests'])];
       this.current.set(keys[i]!, { student, roster, changedRules });
     });
     if (this.plan.kept.length > 0) checkKept(this.saved!, this.plan.kept, this.current, this.run);
