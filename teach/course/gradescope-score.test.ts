@@ -52,6 +52,51 @@ describe("Gradescope's own dates", () => {
   });
 });
 
+describe('an upload after the last late day', () => {
+  const upload = (day: string, score: number | string | null, hasFailed = false) => ({
+    submission_time: `2027-${day}T03:00:00.087023-07:00`,
+    score,
+    autograder_error: hasFailed,
+  });
+  const after = (...previous: ReturnType<typeof upload>[]) => ({
+    created_at: '2027-04-09T03:00:00.365935-07:00',
+    previous_submissions: previous,
+  });
+
+  test.each([
+    ['that of the upload on time', 18.5, [upload('03-20', 18.5)]],
+    ['a score that is given as a text', 18, [upload('03-20', '18.0')]],
+    ['that of the last accepted upload, in any order', 16, [upload('03-30', 16), upload('03-20', 5)]],
+    ['the score after a 0 for another upload that was too late', 18, [upload('03-20', 18), upload('04-08', 0)]],
+    ['the score after a failure that did not matter', 18, [upload('03-19', null, true), upload('03-20', 18)]],
+    ['0 if no upload was accepted', 0, [upload('04-08', 0)]],
+    ['0 if it is the first', 0, []],
+  ])('keeps %s', (_, score, previous) => {
+    expect(scoredGrade({ tests }, policy, after(...previous)).score).toBe(score);
+  });
+
+  test('keeps the score even if it cannot be read, and tells the student which upload counts', () => {
+    const grade = scoredGrade({ score: 0, output: 'Not graded.' }, policy, after(upload('03-20', 18)));
+    expect(grade).toMatchObject({ score: 18, output: expect.stringMatching(/upload of 2027-03-20[^]*Not graded/) });
+  });
+
+  test('does not reveal the score of hidden tests', () => {
+    const grade = scoredGrade({ score: 0 }, { ...policy, hasHiddenTests: true }, after(upload('03-20', 18.25)));
+    expect(grade.tests).toMatchObject([{ visibility: 'after_published', max_score: 0 }]);
+    expect(grade.output).not.toContain('18.25');
+  });
+
+  test('gets no score if the autograder has failed on the upload that counts', () => {
+    const metadata = after(upload('03-19', 5), upload('03-20', 0, true));
+    expect(() => scoredGrade({ tests }, policy, metadata)).toThrow('2027-03-20');
+  });
+
+  test('counts itself if an extension accepts it', () => {
+    const users = [{ assignment: { due_date: '2027-04-10T03:00:00.000000-07:00' } }];
+    expect(scoredGrade({ tests }, policy, { ...after(upload('03-20', 25)), users }).score).toBe(20);
+  });
+});
+
 test('the output does not reveal the results of tests that are not visible', () => {
   const hidden = tests.map((each) => ({ ...each, visibility: 'after_published' }));
   expect(scoredGrade({ tests: hidden }, policy, of('bob@example.edu')).output).not.toMatch(/score/i);

@@ -16,14 +16,25 @@ import { endOfMinute, instantsOf, timeText } from './times';
 export interface GradescopePolicy extends Scoring {
   readonly salt: string;
   readonly extensions: readonly { readonly emailHash: string; readonly deadline: number }[];
+  readonly hasHiddenTests?: boolean;
 }
 
-/** The fields of `/autograder/submission_metadata.json` that decide how late a submission is. */
+/** The fields of `/autograder/submission_metadata.json` that decide how late a submission is, and which score it keeps. */
 export interface SubmissionMetadata {
   readonly created_at?: string;
   readonly assignment?: GradescopeDates;
   /** Each user has their own dates, which include an extension. Gradescope's manual does not list this field. */
   readonly users?: readonly { readonly email?: string; readonly assignment?: GradescopeDates | null }[];
+  readonly previous_submissions?: readonly PreviousSubmission[] | null;
+}
+
+/** Only the latest one also has its `results`, so the tests of an earlier upload cannot be shown again. */
+interface PreviousSubmission {
+  readonly submission_time?: string;
+  /** Gradescope's manual shows a number, but real files have a text such as `18.0`. */
+  readonly score?: number | string | null;
+  /** Whether the autograder has failed, through no fault of the student. */
+  readonly autograder_error?: boolean;
 }
 
 interface GradescopeDates {
@@ -54,18 +65,61 @@ export function hashOfEmail(email: string, salt: string): string {
 /**
  * Each test shows its weighted points. The top-level score, which overrides their sum, has the penalty.
  *
- * @throws Error if there is a deadline and the metadata have no time
+ * @throws Error if there is a deadline and the metadata have no time, or if the score that should stay is not known
  */
 export function scoredGrade(
   grade: GradescopeGrade,
   policy: GradescopePolicy,
   metadata: SubmissionMetadata,
 ): GradescopeGrade {
+  if (policy.deadline === undefined) return weightedGrade(grade, policy, ON_TIME);
+  const time = instantsOf(metadata.created_at ?? '', policy.zone)?.[0];
+  if (time === undefined)
+    throw new Error('The assignment has a deadline, but submission_metadata.json has no valid created_at.');
+  const lateness = latenessIn(policy, metadata, time);
+  const own = weightedGrade(grade, policy, lateness);
+  const earlier = lateness.penaltyPercent === 100 ? lastAcceptedUpload(policy, metadata) : undefined;
+  if (earlier === undefined) return own;
+
+  const kept = `This upload is too late to count. You keep the score of your upload of ${timeText(earlier.time, policy.zone)}.`;
+  const output = [kept, lateness.delay, grade.output ?? ''].join('\n');
+  // Gradescope shows the score unless it withholds a test, and an unreadable upload has no tests.
+  const tests = own.tests ?? (policy.hasHiddenTests === true ? [HIDDEN_PLACEHOLDER] : undefined);
+  return { ...own, score: earlier.score, output, tests };
+}
+
+const HIDDEN_PLACEHOLDER = { name: 'Hidden tests', number: '0', score: 0, max_score: 0, visibility: 'after_published' };
+
+/**
+ * Gradescope counts the last upload. So one that is too late repeats the score of the last one that was not.
+ *
+ * @throws Error if that one has no score
+ */
+function lastAcceptedUpload(
+  policy: GradescopePolicy,
+  metadata: SubmissionMetadata,
+): { readonly time: number; readonly score: number } | undefined {
+  const accepted = (metadata.previous_submissions ?? []).flatMap((upload) => {
+    const time = instantsOf(upload.submission_time ?? '', policy.zone)?.[0];
+    if (time === undefined) throw new Error('An earlier upload in submission_metadata.json has no valid time.');
+    return latenessIn(policy, metadata, time).penaltyPercent < 100 ? { ...upload, time } : [];
+  });
+  const last = accepted.toSorted((one, other) => one.time - other.time).at(-1);
+  if (last === undefined) return undefined;
+  const score = Number.parseFloat(String(last.score));
+  if (last.autograder_error === true || Number.isNaN(score))
+    throw new Error(
+      `This upload is too late, and that of ${timeText(last.time, policy.zone)} has no score. ` +
+        'Activate that one, and run the autograder again.',
+    );
+  return { time: last.time, score };
+}
+
+function weightedGrade(grade: GradescopeGrade, policy: GradescopePolicy, lateness: Timeliness): GradescopeGrade {
   const { tests } = grade;
   if (tests === undefined) return grade;
   const all = tests.map((test) => pointsOf(test, test.max_score));
   const weigh = (earned: readonly TestPoints[]): number => weighted(policy, all, earned);
-  const lateness = latenessIn(policy, metadata);
   const { score, notes } = scoreOf(weigh(tests.map((test) => pointsOf(test, test.score))), lateness);
   // The score would tell a student the results of the tests that are not visible yet.
   const isVisible = tests.every(({ visibility = 'visible' }) => visibility === 'visible');
@@ -88,15 +142,12 @@ function pointsOf({ number }: GradescopeTest, points: number): TestPoints {
   return { part: number.split('.')[0]!, points };
 }
 
-/** The time is that of the submission, never the present: an instructor can run the autograder again later. */
+/** @param time that of the upload, never the present: an instructor can run the autograder again later */
 function latenessIn(
   policy: GradescopePolicy,
-  { created_at: created = '', assignment, users = [] }: SubmissionMetadata,
+  { assignment, users = [] }: SubmissionMetadata,
+  time: number,
 ): Timeliness {
-  if (policy.deadline === undefined) return ON_TIME;
-  const time = instantsOf(created, policy.zone)?.[0];
-  if (time === undefined)
-    throw new Error('The assignment has a deadline, but submission_metadata.json has no valid created_at.');
   const hashes = users.map(({ email }) => hashOfEmail(email ?? '', policy.salt));
   const own = policy.extensions.filter(({ emailHash }) => hashes.includes(emailHash)).map(({ deadline }) => deadline);
   const common = dueAt(assignment, policy);
@@ -109,7 +160,7 @@ function latenessIn(
   const lateness = latenessAt(policy, {
     time,
     event: 'Handed in',
-    extension: latest > policy.deadline ? latest : undefined,
+    extension: latest > policy.deadline! ? latest : undefined,
   });
   if (lateness.penaltyPercent === 0 || common === undefined || time > common) return lateness;
   const shown = timeText(common, policy.zone);

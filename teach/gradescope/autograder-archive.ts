@@ -33,6 +33,7 @@ const PACKAGE = { name: 'autograder', private: true, dependencies: { typekv: 'fi
 /** The archive that an instructor uploads: `setup.sh`, `run_autograder`, and TypeKV as a package. */
 export async function autograderArchive(autograder: Autograder): Promise<Uint8Array> {
   const { course, parts, words, seconds, reference, policy } = autograder;
+  const hasHiddenTests = (course.files?.hidden ?? []).length > 0;
   const values = {
     NODE_VERSION: process.versions.node,
     ARGUMENTS: shellCommand(words, 'linux'),
@@ -45,7 +46,7 @@ export async function autograderArchive(autograder: Autograder): Promise<Uint8Ar
     'read-submission.js': withMode(0o644, await programOf('read-submission')),
     ...(policy && {
       'apply-course.js': withMode(0o644, await programOf('apply-course')),
-      'policy.json': withMode(0o644, strToU8(JSON.stringify(policy))),
+      'policy.json': withMode(0o644, strToU8(JSON.stringify({ ...policy, hasHiddenTests }))),
     }),
     'package.json': withMode(0o644, strToU8(`${JSON.stringify(PACKAGE, null, 2)}\n`)),
     'typekv.tgz': withMode(0o644, await packedEdition(reference, course)),
