@@ -2,6 +2,7 @@
 import type { Selection } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
+import { isBelow } from '#server/system/paths';
 import { type CountingWork, type RowSettings, countingWork, countingWorks } from '#teach/course/counting-work';
 import type { Assignment, Confirmation } from '#teach/course/course';
 import { knownGroup } from '#teach/course/group-members';
@@ -10,7 +11,7 @@ import { checkedMaximum, timingOf } from '#teach/course/work-score';
 import { identitiesOf, missingRow, withRoster } from '#teach/gradebook/class-gradebook';
 import { Gradebook } from '#teach/gradebook/gradebook';
 import type { Roster } from '#teach/gradebook/roster';
-import type { HandIn } from '#teach/hand-in/hand-in';
+import type { HandIn, HandInOptions } from '#teach/hand-in/hand-in';
 import { neededFolders } from '#teach/hand-in/part-files';
 import { readHandIn, unreadableHandIn } from '#teach/hand-in/read-hand-in';
 import { internalReason } from '#teach/hand-in/unreadable';
@@ -43,6 +44,9 @@ export interface ReadClassOptions {
   /** Adds the students whose rows the folder of the results keeps. */
   readonly regrade?: Regrade;
 }
+
+/** The options for one student. */
+type StudentOptions = ReadClassOptions & Pick<HandInOptions, 'opened'>;
 
 /**
  * @param paths the arguments of the command: paths, and addresses of repositories
@@ -78,7 +82,13 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     const unread = students.entries();
     const readRemaining = async (): Promise<void> => {
       for (const [i, student] of unread) {
-        const submission = kept?.[i] ?? (await submissionOf(student, keys[i]!, options, course?.settings[i]));
+        const opened: HandInOptions['opened'] = async (git, place) => {
+          // A repository in a download is a copy of unknown age.
+          const isCopy = place.folder && (student.platform !== undefined || isBelow(download.scratch, place.folder));
+          if (!isCopy) await regrade?.repositories.add(git, place, keys[i]!, readAt);
+        };
+        const submission =
+          kept?.[i] ?? (await submissionOf(student, keys[i]!, { ...options, opened }, course?.settings[i]));
         submissions[i] = { ...submission, rosterProblem: student.rosterProblem, namesake: student.namesake };
       }
     };
@@ -107,6 +117,7 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     return {
       submissions: known,
       readAt,
+      repositories: regrade?.repositories,
       account: download.account,
       courseProblems,
       gradebook,
@@ -121,7 +132,7 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
 export async function submissionOf(
   student: Student,
   key: string,
-  options: ReadClassOptions,
+  options: StudentOptions,
   settings: RowSettings = {},
 ): Promise<Submission> {
   const { assignment } = options;
@@ -145,7 +156,7 @@ export async function submissionOf(
 async function readAttempt(
   student: Student,
   key: string,
-  options: ReadClassOptions,
+  options: StudentOptions,
   { work, named = [] }: { readonly work?: CountingWork; readonly named?: readonly Attempt[] } = {},
 ): Promise<Submission> {
   const { name, id, email, login, platform, members, isGroup, attempts, ambiguity } = student;
@@ -198,7 +209,7 @@ async function readAttempt(
 /** Whatever a hand-in causes here, even a bug of ours, costs only that hand-in its grade. */
 async function readWork(
   attempt: Attempt,
-  { selection, assignment, skipsRemote }: ReadClassOptions,
+  { selection, assignment, skipsRemote, opened }: StudentOptions,
   work?: CountingWork,
 ): Promise<HandIn & Pick<Submission, 'timing'>> {
   try {
@@ -207,6 +218,7 @@ async function readWork(
       parts: neededFolders(selection),
       graded: gradedIn(selection),
       skipsRemote,
+      opened,
       isSameCode,
       withoutTypes,
       ...work?.options,

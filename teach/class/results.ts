@@ -157,7 +157,7 @@ export interface WorkChoice {
   readonly commit: string;
   /** The student's setting `use`. */
   readonly use?: string;
-  /** Whether the assignment sets none of `attempt`, `commit` and `revision`. Missing in versions up to 0.11.0. */
+  /** Whether the best commit counts by default. Missing in the rows of versions up to 0.11.0. */
   readonly takesBestCommit?: boolean;
 }
 

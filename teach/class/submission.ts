@@ -3,6 +3,7 @@ import type { WorkTiming } from '#teach/course/work-score';
 import type { Gradebook } from '#teach/gradebook/gradebook';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
+import type { RepositoryLog } from './regrade/repository-log';
 import type { SubmissionOrigin, SubmissionState } from './results';
 
 /** A row of the results before any test runs: a student or a group, and the files to grade. */
@@ -29,6 +30,8 @@ export interface FoundClass {
   readonly submissions: readonly Submission[];
   /** When the reading began, in ISO 8601. */
   readonly readAt?: string;
+  /** What the repositories have contained in this run and in earlier ones. */
+  readonly repositories?: RepositoryLog;
   /** The input files that belong to no submission. */
   readonly account: readonly FileAccount[];
   /** Writes the file for the learning platform. Its students are the first of `submissions`, in the same order. */

@@ -207,6 +207,7 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
   const typekv = typekvFingerprint()?.hash;
   const regrade = new Regrade({
     out: flags.out,
+    since: flags.since,
     remove,
     selection,
     assignment,

@@ -35,7 +35,9 @@ export function withScores(
       ...(isExcused(result) ? [excuseNote({})] : []),
     ];
     const findRival = (number?: number, commit?: string): Submission | undefined =>
-      submission?.rivals?.attempts.find((each) => each.attempt!.number === number && each.repository?.commit === commit);
+      submission?.rivals?.attempts.find(
+        (each) => each.attempt!.number === number && each.repository?.commit === commit,
+      );
     const timing = (findRival(result.attempt?.number, result.repository?.commit) ?? submission)?.timing;
     if (result.state !== 'graded' || timing === undefined) {
       const leftToTerm = byHand?.score === undefined ? undefined : 'The course file gives the score by hand.';
@@ -50,8 +52,9 @@ export function withScores(
     const days = timing.daysLate ?? 0;
     const otherNotes = result.notes.filter((note) => !timing.notes.includes(note));
     const isOpen = days > 0 && score === undefined && needsScore(result);
+    const findArrival = found.repositories?.arrivalsIn(result);
     return {
-      ...checked(result, { ...work, assignment, repository: result.repository, rivals }),
+      ...checked(result, { ...work, assignment, repository: result.repository, rivals, findArrival }),
       score: result.personal?.every(({ state }) => state === 'excused') === true ? undefined : score,
       lateness:
         days === 0 || work.score === undefined ? undefined : { days, penalty: rounded(work.before - work.score) },

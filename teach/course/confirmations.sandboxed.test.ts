@@ -2,7 +2,7 @@
  * Goal: a listed score is in no file to import until it is confirmed, and only rows that need a decision are listed.
  * Method: the commands `class` and `term`, with a queue that runs no code. The tests paste what the commands print.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, renameSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { Command } from 'commander';
@@ -104,7 +104,8 @@ function onMoodle(rows: readonly (readonly [number, string, string])[], filesOf 
 
 function commit(name: string, files: Files, day: number): void {
   sample.write(files);
-  for (const words of ['init -b main', 'add .', 'commit -m work']) sample.git(name, words, `2026-03-${day}T10:00:00Z`);
+  for (const words of ['init -b main', 'add .', 'commit -m work'])
+    sample.git(name, words, `2026-03-${String(day).padStart(2, '0')}T10:00:00Z`);
 }
 
 describe('in a class of 30 with five late and two untouched hand-ins, only these two are listed', () => {
@@ -430,5 +431,158 @@ describe('if only a name connects other files with a stored row', () => {
     sample.write(solution('monday/ada'));
     await grade('../monday/ada');
     expect(await grade('../mail/ada')).toMatchObject({ exitCode: 0, submissions: [{ key: 'ada' }] });
+  });
+});
+
+describe('a mailed file beside a download', () => {
+  const MAILED = '../AdaLovelace-fixed.zip';
+  beforeEach(() => {
+    onCanvas('lovelaceada', 101, solution('kv', 'lab1/put'));
+    onCanvas('lovelacebob', 102, solution('kv'));
+    sample.write({ 'AdaLovelace-fixed.zip': zip(solution('kv')) });
+  });
+
+  test.each([
+    ['in one run', [`../canvas ${MAILED}`]],
+    ['after the download', ['../canvas', MAILED]],
+    ['before the download', [MAILED, '../canvas']],
+  ])("%s withholds its author's score, until --remove makes them one student", async (_, lines) => {
+    for (const line of lines) await grade(line);
+    const { exitCode, output } = await grade(lines.at(-1)!);
+    expect([exitCode, imported()]).toEqual([1, ['102 100']]);
+    expect(output).toContain('--remove lovelaceada-101.');
+    for (let i = 0; i < 2; i++) {
+      const settled = await grade(`${MAILED} --remove lovelaceada-101`);
+      expect([settled.exitCode, settled.submissions.length, imported()]).toEqual([0, 2, ['101 100', '102 100']]);
+    }
+  });
+
+  test('withholds the score in the term and with a roster, and a dry run says so', async () => {
+    course('undated: on-time');
+    const people = ['"Lovelace, Ada",101,s101,ada,A', '"Lovelace, Bob",102,s102,bob,A'];
+    sample.write({ 'roster.csv': ['Student,ID,SIS User ID,SIS Login ID,Section', ...people].join('\n') });
+    for (const roster of ['', ' --roster ../roster.csv']) {
+      expect((await grade(`../canvas ${MAILED} ${COURSE}${roster} --dry-run`)).exitCode).toBe(1);
+      await grade(`../canvas ${MAILED} ${COURSE}${roster}`);
+      sample.term(TERM + roster);
+      expect([imported(), imported('term/import/a/import-canvas.csv')]).toEqual([['102 20'], ['102 20']]);
+    }
+  });
+
+  test('can be discarded, or confirmed as the work of another student', async () => {
+    const { output } = await grade(`../canvas ${MAILED}`);
+    await grade(`../canvas ${MAILED} ${optionIn(output)}`);
+    expect(imported()).toHaveLength(2);
+    await grade(`../canvas ${MAILED} --confirm lovelaceada-101=0`);
+    expect(imported()).toHaveLength(1);
+    expect([(await grade('--remove adalovelace-fixed')).exitCode, imported().length]).toEqual([0, 2]);
+  });
+
+  test('does not get the account of a removed student whose name fits less well', async () => {
+    await grade('../canvas');
+    await grade(`${MAILED} --remove lovelacebob-102`);
+    expect(imported()).toEqual([]);
+  });
+
+  test('is no reason for doubt if it has the files of the upload', async () => {
+    sample.write({ 'AdaLovelace-fixed.zip': zip(solution('kv', 'lab1/put')) });
+    await grade(`../canvas ${MAILED}`);
+    expect(imported()).toHaveLength(2);
+  });
+
+  test('withholds the score even if it is a single source file in the folder of the download', async () => {
+    sample.write({ 'canvas/Ada Lovelace raw-api.ts': 'void 0;' });
+    for (const line of ['../canvas', '../canvas/lovelacebob_102_9102_kv.zip']) {
+      await grade(line);
+      expect(imported()).toEqual(['102 100']);
+    }
+  });
+});
+
+describe('a commit that an earlier run has not found', () => {
+  const LINE = `../git ${COURSE}`;
+  const today = (day: number) => jest.spyOn(Date, 'now').mockReturnValue(Date.UTC(2026, 2, day, 12));
+  const complete = (day: number): void => commit('git/ada', solution('git/ada'), day);
+  async function doubted(line = LINE): Promise<string[]> {
+    const { submissions } = await grade(line);
+    return submissions.filter(({ toCheck }) => toCheck?.includes('an earlier run')).map(({ key }) => key);
+  }
+  beforeEach(() => {
+    course();
+    for (const name of ['ada', 'bob']) commit(`git/${name}`, solution(`git/${name}`, 'lab1/put'), 1);
+  });
+
+  test('is doubtful if its date is before that run, in every later run and in the term, until it is confirmed', async () => {
+    today(20);
+    await grade(LINE);
+    complete(9);
+    for (const day of [21, 22]) {
+      today(day);
+      expect(await doubted()).toEqual(['ada']);
+    }
+    const term = sample.term(TERM);
+    expect(term.cells('total')[0]).toBe('ada,');
+    course(entryIn(term.output));
+    expect([(await grade(LINE)).exitCode, sample.term(TERM).cells('total')[0]]).toEqual([0, 'ada,20']);
+  });
+
+  test('is doubtful if it is a late commit with a new date', async () => {
+    complete(12);
+    today(20);
+    await grade(LINE);
+    sample.git('git/ada', 'commit --amend --reset-author -m work', '2026-03-09T10:00:00Z');
+    today(21);
+    expect(await doubted()).toEqual(['ada']);
+  });
+
+  test.each<[string, number, number, number]>([
+    ['is dated after that run', 11, 12, 20],
+    ['is found before the deadline', 5, 4, 9],
+  ])('is not doubtful if it %s', async (_, firstRun, dated, secondRun) => {
+    today(firstRun);
+    await grade(LINE);
+    complete(dated);
+    for (const day of [secondRun, 25]) {
+      today(day);
+      expect(await doubted()).toEqual([]);
+    }
+  });
+
+  test('is not doubtful if it was on another branch', async () => {
+    sample.git('git/ada', 'switch -c work');
+    complete(9);
+    sample.git('git/ada', 'switch main');
+    today(20);
+    await grade(LINE);
+    sample.git('git/ada', 'merge work');
+    today(21);
+    expect(await doubted()).toEqual([]);
+  });
+
+  test.each([
+    [5, []],
+    [15, ['ada']],
+  ])('in a clone that was last fetched on March %i, is doubtful for %j', async (fetched, keys) => {
+    sample.git('.', 'clone git/ada clones/ada');
+    sample.git('clones/ada', 'fetch');
+    const time = new Date(Date.UTC(2026, 2, fetched));
+    utimesSync(join(sample.path, 'clones/ada/.git/FETCH_HEAD'), time, time);
+    today(20);
+    await grade(`../clones/ada ${COURSE}`);
+    complete(9);
+    sample.git('clones/ada', 'pull');
+    today(21);
+    expect(await doubted(`../clones/ada ${COURSE}`)).toEqual(keys);
+  });
+
+  test('is doubtful in the term if the run for another assignment has not found it', async () => {
+    course('\n  b:\n    parts: { lab1: 20 }\n    deadline: 2026-03-02 23:59');
+    today(20);
+    await grade(`${LINE} --assignment b`);
+    renameSync(join(sample.path, 'grades'), join(sample.path, 'first'));
+    complete(9);
+    today(21);
+    expect(await doubted(`${LINE} --assignment a`)).toEqual([]);
+    expect(sample.term(`../first ${TERM}`).output).toContain('an earlier run');
   });
 });

@@ -5,13 +5,15 @@
 import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
+import { strayFiles } from '#teach/class/mailed-work';
 import { needsScore } from '#teach/class/personal-grades';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import type { FoundClass, Submission } from '#teach/class/submission';
+import { hashOfFiles } from '#teach/hand-in/part-files';
 
 import type { Assignment, Confirmation } from './course';
 import { SCORE } from './read-hand-points';
-import { aboutLateness, aboutOtherHandIn } from './reasons-to-check';
+import { aboutLateness, aboutMailedWork, aboutOtherHandIn } from './reasons-to-check';
 
 /** Reads the value of `--confirm`: `ada=0,bob=16`. @throws UsageError */
 export function parseConfirmations(option = ''): Confirmation[] {
@@ -41,10 +43,14 @@ export function withConfirmations(
   stored: readonly SubmissionResult[] = [],
 ): ClassResults {
   const remembered = results.possibleScore === undefined ? stored : [];
-  const submissions = results.submissions.map(({ confirmedScore: _score, isWithheld: _mark, ...result }) => {
-    const row = { ...result, contestedBy: found.submissions.find(({ key }) => key === result.key)?.contestedBy };
+  const strays = strayFiles(results.account, results.submissions);
+  const rows = results.submissions.map(({ confirmedScore: _score, isWithheld: _mark, ...result }) => ({
+    ...result,
+    contestedBy: found.submissions.find(({ key }) => key === result.key)?.contestedBy ?? strays.get(result.key),
+  }));
+  const submissions = rows.map((row) => {
     const grade = gradeToImport(row, results);
-    const doubt = row.toCheck ?? aboutOtherHandIn(row, results.submissions);
+    const doubt = row.toCheck ?? aboutOtherHandIn(row, rows);
     if (grade === undefined || doubt === undefined || !needsScore(row) || row.people?.length === 0) return row;
     const earlier = remembered.find(({ key, filesHash }) => key === row.key && filesHash === row.filesHash);
     const scores = found.confirmed?.get(row.key) ?? [earlier?.confirmedScore];
@@ -62,12 +68,14 @@ export function foreseenDoubts(
 ): ReadonlyMap<string, string | undefined> {
   const remembered = assignment === undefined ? stored.filter((row) => row.confirmedScore !== undefined) : [];
   const settled = new Set([...(confirmed?.keys() ?? []), ...remembered.map(({ key }) => key)]);
+  const rows = submissions.map((row) => (row.files.size === 0 ? row : { ...row, filesHash: hashOfFiles(row.files) }));
   const doubtOf = ({ timing, ...row }: Submission): string | undefined => {
-    if (row.namesake !== undefined && !settled.has(row.namesake)) return aboutOtherHandIn(row, submissions);
+    if (row.namesake !== undefined && !settled.has(row.namesake)) return aboutOtherHandIn(row, rows);
     const isDated = timing !== undefined && timing.daysLate !== null && row.problem === undefined;
-    return isDated ? aboutLateness(row, { assignment: assignment!, timing }) : undefined;
+    const lateness = isDated ? aboutLateness(row, { assignment: assignment!, timing }) : undefined;
+    return lateness ?? (row.problem === undefined ? aboutMailedWork(row, rows) : undefined);
   };
-  const open = submissions.filter((row) => needsScore(row) && row.people?.length !== 0 && !settled.has(row.key));
+  const open = rows.filter((row) => needsScore(row) && row.people?.length !== 0 && !settled.has(row.key));
   return new Map(open.map((row) => [row.key, doubtOf(row)]));
 }
 

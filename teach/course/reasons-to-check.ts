@@ -1,5 +1,7 @@
 /** Why a score is doubtful. A penalty that follows from the course file is not, unless it leaves 0. */
 import { quantity } from '#kit/quantity';
+import { type NamedRow, mayReplace } from '#teach/class/mailed-work';
+import type { FindArrival } from '#teach/class/regrade/repository-log';
 import type { SubmissionOrigin, SubmissionResult } from '#teach/class/results';
 import type { RepositoryCommit } from '#teach/hand-in/hand-in';
 
@@ -14,6 +16,8 @@ export interface ScoredWork extends WorkScore {
   readonly repository?: RepositoryCommit;
   /** The attempts or commits with which it has competed. */
   readonly rivals?: readonly Omit<ScoredWork, 'assignment'>[];
+  /** Compares a commit with what earlier runs have found in its repository. */
+  readonly findArrival?: FindArrival;
 }
 
 type TimedWork = Pick<ScoredWork, 'assignment' | 'timing'>;
@@ -26,11 +30,12 @@ type TimedWork = Pick<ScoredWork, 'assignment' | 'timing'>;
 export function reasonsToCheck(row: SubmissionResult, work?: ScoredWork): string | undefined {
   const isZero = (work?.before ?? row.earned) === 0;
   const reasons = [
-    isZero ? aboutZero(row) : work?.score === 0 && aboutFullPenalty(work),
+    isZero ? aboutZero(row) : work?.score === 0 && aboutFullPenalty(row, work),
     aboutBrokenPart(row),
     aboutLeftOut(row, work, isZero),
     work && aboutTime(row, work),
     work && aboutLateRival(row, work),
+    work && aboutBackdatedCommit(work),
   ];
   return reasons.filter(Boolean).join(' ') || undefined;
 }
@@ -49,7 +54,7 @@ function aboutLateRival(row: SubmissionOrigin, work: ScoredWork): string | undef
 }
 
 /** A hand-in with only the name of a stored row gets a row of its own. Both are doubtful while both exist. */
-export function aboutOtherHandIn(row: SubmissionOrigin, rows: readonly SubmissionOrigin[]): string | undefined {
+export function aboutOtherHandIn(row: NamedRow, rows: readonly NamedRow[]): string | undefined {
   const earlier = rows.find(({ key }) => key === row.namesake && key !== row.key);
   if (earlier !== undefined)
     return (
@@ -57,7 +62,22 @@ export function aboutOtherHandIn(row: SubmissionOrigin, rows: readonly Submissio
       `to class with --remove ${earlier.key}. Confirm a score only if they are from two students.`
     );
   const rival = row.contestedBy ?? rows.find(({ key, namesake }) => namesake === row.key && key !== row.key)?.source;
-  return rival && `The hand-in ${rival} may replace it. Settle that one first.`;
+  return rival === undefined
+    ? aboutMailedWork(row, rows)
+    : `The hand-in ${rival} may replace it. Settle that one first.`;
+}
+
+/** A file beside a download may be later work of a student in it. Both are doubtful while both rows exist. */
+export function aboutMailedWork(row: NamedRow, rows: readonly NamedRow[]): string | undefined {
+  const mailed = rows.find((other) => mayReplace(other, row, rows));
+  if (mailed !== undefined)
+    return (
+      `By its name, ${mailed.source} may be from the same student. To let it replace this work, give only that ` +
+      `file to class, with --remove ${row.key}. To discard it, run class with only --remove ${mailed.key}. ` +
+      'Confirm the scores only if they are from two students.'
+    );
+  const uploaded = rows.find((other) => mayReplace(row, other, rows));
+  return uploaded && `By its name, it may be from the author of ${uploaded.source}, whose row is ${uploaded.key}.`;
 }
 
 /** Why the late days may be wrong. This is known before any test runs. */
@@ -72,10 +92,13 @@ function aboutZero({ isUntouched, tests }: SubmissionResult): string {
 }
 
 /** A forgotten extension or a mistyped deadline would cost the whole score. */
-function aboutFullPenalty({ assignment, timing, before }: ScoredWork): string {
+function aboutFullPenalty({ platform }: SubmissionOrigin, { assignment, timing, before }: ScoredWork): string {
   const cause = timing.daysLate! > assignment.late.lastDay ? 'came after the last day' : 'has the full late penalty';
-  return `The work ${cause}, and would score ${before} on time. 'extension' accepts it.`;
+  const reason = `The work ${cause}, and would score ${before} on time. 'extension' accepts it.`;
+  return platform === 'gradescope' ? `${reason} ${ONLY_ACTIVE_UPLOAD}` : reason;
 }
+
+const ONLY_ACTIVE_UPLOAD = 'If the student has an earlier upload, activate that on Gradescope, and export again.';
 
 const AT_STUBS = 'Each test stops at a stub. If that is in an earlier part, --assume can replace the part.';
 
@@ -145,6 +168,22 @@ function aboutPlatform(work: TimedWork): string | undefined {
     ? "A commit is later than the upload. If the student had more time, enter it with 'extension'."
     : `Check that the platform has the same deadline, and that your account has the time zone ${assignment.zone}.`;
   return `By the platform, the work is ${words(days)}, but it counts as ${words(timing.daysLate!)}. ${cause}`;
+}
+
+/** A commit was backdated, or pushed long after it was made. Its date does not matter if we have seen it in time. */
+function aboutBackdatedCommit({ assignment, timing, repository, findArrival }: ScoredWork): string | undefined {
+  const { extension: due = assignment.deadline, submitted } = timing.facts.settings;
+  if (due === undefined || submitted !== undefined) return undefined;
+  const print = (time: number): string => timeText(time, assignment.zone);
+  for (const [part, change] of Object.entries(repository?.lastChanges ?? {})) {
+    const arrival = timing.byPart.has(part) ? findArrival?.(change) : undefined;
+    if (arrival === undefined || arrival.foundAt <= due) continue;
+    return (
+      `The commit ${change.commit.slice(0, 12)} is dated ${print(Date.parse(change.time))}, but an earlier run shows ` +
+      `that it was not in the repository at ${print(arrival.missingAt)}. 'submitted' sets the time.`
+    );
+  }
+  return undefined;
 }
 
 /** A merge, a rebase or an amendment gives a commit a new date, which may have made the work late. */

@@ -1,5 +1,6 @@
 /** Finds the authors of one hand-in on the roster: by id, by account, by the name of a repository, or by name. */
 import type { Identity, Platform, Student } from '#teach/class/downloads/student';
+import { addressKey } from '#teach/hand-in/git-addresses';
 
 import { RepositoryNames, membersOf } from './groups';
 import { wordsOf } from './headers';
@@ -238,15 +239,6 @@ function addressesOf({ attempts }: Student): string[] {
   return attempts.flatMap(({ items }) =>
     items.flatMap((item) => (item.kind === 'repository' ? [addressKey(item.address)] : [])),
   );
-}
-
-/** `https://host/ada/kv` and `git@host:ada/kv.git` are one repository. */
-function addressKey(address: string): string {
-  return address
-    .toLowerCase()
-    .replace(/^(?:[a-z+]+:\/\/)?(?:[^@/]*@)?/, '')
-    .replace(/:(?:\d+\/)?/, '/')
-    .replace(/(?:\.git)?\/*$/, '');
 }
 
 /** Whether a cell of the column "hand-in" names this hand-in: by the end of its path, or by its id. */

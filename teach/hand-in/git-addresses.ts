@@ -15,6 +15,15 @@ export function withoutCredentials(text: string): string {
   return text.replace(/(https?:\/\/)[^/\s]*@/g, '$1').replace(/(ssh:\/\/[^/\s:@]*):[^/\s]*@/g, '$1@');
 }
 
+/** `https://host/ada/kv` and `git@host:ada/kv.git` are one repository. */
+export function addressKey(address: string): string {
+  return address
+    .toLowerCase()
+    .replace(/^(?:[a-z+]+:\/\/)?(?:[^@/]*@)?/, '')
+    .replace(/:(?:\d+\/)?/, '/')
+    .replace(/(?:\.git)?\/*$/, '');
+}
+
 /** Matches the page of a branch, or of a folder or file in it, on GitHub, GitLab, Gitea and Forgejo. */
 const BRANCH_PAGE = /^(https:\/\/[^/]+\/[^/]+\/.+?)\/(?:(?:-\/)?(?:tree|blob)|src\/branch)\/([^/]+)/;
 

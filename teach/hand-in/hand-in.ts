@@ -2,6 +2,9 @@
 import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 
+import type { GitRepository } from './repository';
+import type { RepositoryPlace } from './repository-snapshot';
+
 /** A file, a folder or a git repository that a student has handed in. */
 export type HandedItem =
   | {
@@ -48,6 +51,8 @@ export interface HandInOptions {
   readonly use?: string;
   /** List remote repositories without cloning them. The hand-in then has no files, no problem, and a note. */
   readonly skipsRemote?: boolean;
+  /** Called for each repository that is cloned or lies on disk, even if none of its commits can be graded. */
+  readonly opened?: (git: GitRepository, place: RepositoryPlace) => Promise<void>;
   /** Who reads the reason of a problem, and must act on it. Default: the instructor. */
   readonly audience?: 'instructor' | 'student';
 }

@@ -184,6 +184,17 @@ export class GitRepository {
     return existsSync(file) && readFileSync(file, 'latin1').includes(commit);
   }
 
+  /** The latest date among the commits whose parents a shallow clone lacks. */
+  async shallowUntil(): Promise<string | undefined> {
+    if (!existsSync(join(this.folder, 'shallow'))) return undefined;
+    return (await this.log(['--all', '--max-parents=0']))[0]?.time;
+  }
+
+  /** The hashes of the commits of all branches and tags. */
+  async allCommits(): Promise<readonly string[]> {
+    return (await this.run(['rev-list', '--all'])).toString().match(/\w+/g) ?? [];
+  }
+
   /** Of a `node_modules/`, only the first file is listed. */
   async entries(commit: string): Promise<readonly CommitEntry[]> {
     const listing = this.listings.get(commit) ?? (await this.list(commit));

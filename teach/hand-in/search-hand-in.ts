@@ -83,6 +83,7 @@ export class HandInSearch {
         { needsHistory, isFromStudent, branch },
         this.findings.allowances,
       );
+      await this.options.opened?.(git, { address: withoutCredentials(address) });
       await this.searchCommit(node, git, withoutCredentials(address), { depth: 0, branch });
     });
   }
@@ -235,7 +236,7 @@ export class HandInSearch {
       this.skipped.set(history, scope);
       return;
     }
-    const last = await unlessUnreadable(this.lastCommit(folder, history, before));
+    const last = await unlessUnreadable(this.lastCommit(folder, history, address, before));
     if (last === undefined) {
       notes.push(`${folder.path} has files that are not committed.`);
       if (commit === undefined) this.skipped.set(history, scope);
@@ -255,10 +256,11 @@ export class HandInSearch {
   private async lastCommit(
     folder: TreeFolder,
     history: TreeFolder,
+    address: string,
     first: number,
   ): Promise<(Commit & { git: GitRepository }) | undefined> {
     this.countArchive(0);
-    const git = await GitRepository.copy(history, this.newPath(), this.findings.allowances);
+    const git = await this.open(history, address);
     const last = await git.choose();
     const entries = new Map((await git.entries(last.commit)).map((entry) => [entry.names.join('/'), entry]));
     const own = this.findings.candidates.slice(first).filter(({ shadowedBy }) => shadowedBy === undefined);
@@ -272,12 +274,14 @@ export class HandInSearch {
 
   private async searchRepository(folder: TreeFolder, address: string, scope: Scope): Promise<void> {
     this.countArchive(scope.depth);
-    await this.searchCommit(
-      folder,
-      await GitRepository.copy(folder, this.newPath(), this.findings.allowances),
-      address,
-      scope,
-    );
+    await this.searchCommit(folder, await this.open(folder, address), address, scope);
+  }
+
+  private async open(repository: TreeFolder, address: string): Promise<GitRepository> {
+    const git = await GitRepository.copy(repository, this.newPath(), this.findings.allowances);
+    const folder = repository.diskPath;
+    if (folder !== undefined) await this.options.opened?.(git, { address, folder, origin: await originIn(repository) });
+    return git;
   }
 
   private async searchCommit(node: TreeNode, git: GitRepository, address: string, scope: Scope): Promise<void> {

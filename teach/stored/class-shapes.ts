@@ -33,7 +33,7 @@ const maybeText = optional(text);
 const maybeNumber = optional(number);
 const maybeFlag = optional(flag);
 const mark = optional(oneOf(true));
-const time: Check = (value) => text(value) && !Number.isNaN(Date.parse(value as string));
+export const time: Check = (value) => text(value) && !Number.isNaN(Date.parse(value as string));
 /** Keys become the names of files. */
 export const ROW_KEY = matching(/^[a-z0-9-]{1,240}$/);
 const partName = matching(/^[\w-]+$/);

@@ -1,5 +1,5 @@
 /** Opens a folder of `class` together with the record of its rows, whichever version has written it. */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import { readRecord } from '#teach/class/class-folder';
 import type { Student } from '#teach/class/downloads/student';
@@ -15,6 +15,11 @@ export function readSavedClass(folder: string): SavedClass {
   return convertRecord(results, readRecord(folder, CLASS_RECORD, CLASS_RECORD_SHAPE));
 }
 
+/** What the runs into the folder of this `class.json` have found in repositories. A copy of the file alone has nothing. */
+export function readSnapshots(classFile: string): SavedClass['repositories'] {
+  return readRecord<ClassRecord>(dirname(classFile), CLASS_RECORD, CLASS_RECORD_SHAPE)?.repositories ?? [];
+}
+
 /**
  * Joins the results with their record. Versions up to 0.2.0 wrote no record. Versions 0.3.0 to 0.5.0 recorded no
  * version of a row, and only a hash of its rules. So their rules are known only if they had no course file.
@@ -28,6 +33,7 @@ export function convertRecord(results: ClassResults, record: ClassRecord | undef
   const rules = results.possibleScore === undefined ? {} : undefined;
   return {
     results,
+    repositories: record?.repositories ?? [],
     removed: record?.removed ?? [],
     options: record?.options ?? (handedIn.length < results.submissions.length ? ['--roster'] : []),
     ownTests: {

@@ -7,6 +7,7 @@ import { visibleText } from '#kit/visible-text';
 import { listNames } from '#server/system/list-files';
 import { readTimes } from '#teach/class/class-folder';
 import { hasClassResults } from '#teach/class/read-results';
+import { RepositoryLog } from '#teach/class/regrade/repository-log';
 import type { SavedRow } from '#teach/class/regrade/saved-class';
 import type { ClassResults } from '#teach/class/results';
 import type { Assignment } from '#teach/course/course';
@@ -20,6 +21,8 @@ export interface GradedFolder {
   readonly results: ClassResults;
   /** By the key of a row: when its hand-in was read, and the hash and the version of the TypeKV that graded it. */
   readonly history: ReadonlyMap<string, { readonly readAt?: number; readonly typekv?: string; version?: string }>;
+  /** What its repositories have contained in the runs into this folder and into the others. */
+  readonly repositories: RepositoryLog;
   /** Why its tests are not those of the assignment as it is now. */
   readonly outdated?: string;
   /** Whether it is unknown if the instructor's own tests have changed since. */
@@ -33,14 +36,16 @@ export interface GradedFolder {
  */
 export function readFolders(paths: readonly string[], course: string, all: readonly Assignment[]): GradedFolder[] {
   const byPlace = new Map(paths.flatMap(classFoldersIn).map((path) => [resolve(path), path]));
-  return [...byPlace.values()].map((path) => {
-    const { results, rows, ownTests } = readSavedClass(path);
+  const saved = [...byPlace.values()].map((path) => ({ path, ...readSavedClass(path) }));
+  const snapshots = saved.flatMap(({ repositories }) => repositories);
+  return saved.map(({ path, results, rows, ownTests, repositories: own }) => {
+    const repositories = new RepositoryLog(own, snapshots);
     const assignment = assignmentOf(path, results, all);
     const now = courseToCompare({ course, assignment: assignment.name });
     const hasOtherHash = !hasSameOwnTests(ownTests, now);
     const hasUnknownTests = hasOtherHash && ownTests.mayHaveOtherStubs === true && (now.files?.labs ?? []).length > 0;
     const outdated = whyOutdated(assignment, results, hasOtherHash && !hasUnknownTests);
-    return { path, assignment, results, history: historyOf(path, rows), outdated, hasUnknownTests };
+    return { path, assignment, results, history: historyOf(path, rows), repositories, outdated, hasUnknownTests };
   });
 }
 

@@ -4,7 +4,7 @@ import { nameWithId } from '#teach/class/describe';
 import { whyWithheld } from '#teach/course/confirmations';
 import type { RowSettings } from '#teach/course/counting-work';
 import type { Assignment, HandPoints, PersonalSettings } from '#teach/course/course';
-import { aboutOtherHandIn, reasonsToCheck } from '#teach/course/reasons-to-check';
+import { aboutMailedWork, aboutOtherHandIn, reasonsToCheck } from '#teach/course/reasons-to-check';
 import { rounded } from '#teach/course/score';
 import { timeText } from '#teach/course/times';
 import { type WorkScore, droppedNotes, excuseNote, handNote, withHandPoints } from '#teach/course/work-score';
@@ -18,6 +18,8 @@ import { type CountedWork, type RowScore, rowScore } from './row-score';
 export interface Sheet {
   readonly assignment: Assignment;
   readonly entries: ReadonlyMap<TermPerson, SheetEntry>;
+  /** The hand-ins in all folders of the assignment. */
+  readonly rows: readonly OwnedRow['row'][];
   readonly isGraded: boolean;
   /** The scores that the course file confirms, by the key of a row. */
   readonly confirmed: ReadonlyMap<string, readonly number[]>;
@@ -98,8 +100,8 @@ function scoredRecord(sheet: Sheet, entry: SheetEntry, budget: Budget): CellReco
 
   const { folder, row } = reading!;
   const reasons = [
-    reasonsToCheck(row, { ...work, assignment }),
-    aboutOtherHandIn(row, folder.results.submissions),
+    reasonsToCheck(row, { ...work, assignment, findArrival: folder.repositories.arrivalsIn(row) }),
+    aboutOtherHandIn(row, folder.results.submissions) ?? aboutMailedWork(row, sheet.rows),
     aboutGrading(reading!, sheet.usual),
     work.provisional,
   ];

@@ -58,6 +58,7 @@ export function sheetOf(assignment: Assignment, facts: TermFacts): MatchedSheet 
   return {
     assignment,
     entries,
+    rows: owned.map(({ row }) => row),
     problems: [...problems, ...confirmed.problems],
     confirmed: confirmed.scores,
     usual: usualReading([...entries.values()]),

@@ -78,7 +78,7 @@ function showClass(original: ClassResults, cachedInputs: string): string[] {
   const results = readClassResults('--out', classFile);
   const selection = select({ parts: ['lab4a'] }, courseToGrade({}));
   const regrade = new Regrade({ out: grades, remove: [], selection, options: [], typekv: 'this' });
-  regrade.plan.withKept({ students: [], account: [], discard() {} });
+  regrade.plan.withKept({ students: [], account: [], scratch: '', discard() {} });
   const merged = regrade.merged({ ...original, submissions: [] });
   const [row] = original.submissions;
   writtenFiles(grades, row!.key);

@@ -27,6 +27,10 @@ export function isClass(name: string, inner: readonly string[]): boolean {
   return inner.length > 1 ? isNobodys || hasOwner : isNobodys && hasOwner;
 }
 
+export function isWorkWord(word: string): boolean {
+  return WORK_WORD.test(word);
+}
+
 export function mayNameStudent(name: string): boolean {
   return !wordsOf(name).every((word) => WORK_WORD.test(word));
 }

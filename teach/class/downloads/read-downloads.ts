@@ -27,7 +27,7 @@ export async function readDownloads(paths: readonly string[], course: Course): P
   try {
     const { attempts, account } = await findAttempts(entries, scratch, course);
     const found = groupsOf([...joinRenamed(attempts), ...repositories.map(([first]) => first)], ({ owner }) => owner);
-    return { students: withSharedIds(withNamesakes(found.map(studentOf))), account, discard };
+    return { students: withSharedIds(withNamesakes(found.map(studentOf))), account, scratch, discard };
   } catch (error) {
     discard();
     throw error;

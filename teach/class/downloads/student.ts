@@ -71,6 +71,8 @@ export interface Download {
   readonly students: readonly Student[];
   /** The files that are in no attempt. Those that may be someone's work are ambiguous. */
   readonly account: readonly FileAccount[];
+  /** The folder of the temporary files, into which archives are unpacked. */
+  readonly scratch: string;
   /** Deletes the temporary files. The paths of the attempts are valid until then. */
   discard(): void;
 }

@@ -16,6 +16,8 @@ import type { SavedClass, SavedRow } from './saved-class';
 export interface RunSettings {
   /** The folder of the results. A dry run may have none. */
   readonly out: string | undefined;
+  /** The `class.json` of another run, whose folder may know the same repositories. */
+  readonly since?: string;
   /** The keys of the rows to remove. */
   readonly remove: readonly string[];
   /** The hash of this TypeKV. */

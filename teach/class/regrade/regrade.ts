@@ -17,11 +17,12 @@ import type { RowSettings } from '#teach/course/counting-work';
 import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 import { hasSameOwnTests, ownSourcesHash } from '#teach/own-tests/same-tests';
 import { predatesConfirmations, withDefaultsOf } from '#teach/stored/convert-class';
-import { readSavedClass } from '#teach/stored/read-saved-class';
+import { readSavedClass, readSnapshots } from '#teach/stored/read-saved-class';
 
 import { type RowHistory, historyWithoutHandIn } from './change-log';
 import { changedGrade } from './changed-grades';
 import { type CurrentRow, type RunSettings, checkKept, checkNotTooLate } from './check-kept';
+import { RepositoryLog } from './repository-log';
 import { RowPlan } from './row-plan';
 import { type RowRules, differentRules, rowRules } from './row-rules';
 import { type ClassRecord, type RowRecord, type SavedClass, type SavedRow, forRecord } from './saved-class';
@@ -34,6 +35,7 @@ const GRADED_AGAIN = 'The same files were graded again.';
 
 export class Regrade {
   readonly plan: RowPlan;
+  readonly repositories: RepositoryLog;
   private readonly saved: SavedClass | undefined;
   private readonly records = new Map<string, RowRecord>();
   private readonly current = new Map<string, CurrentRow>();
@@ -42,6 +44,8 @@ export class Regrade {
   constructor(private readonly run: RunSettings) {
     this.saved = run.out !== undefined && hasClassResults(run.out) ? readSavedClass(run.out) : undefined;
     this.plan = new RowPlan(this.saved, run);
+    const others = run.since === undefined ? [] : readSnapshots(run.since);
+    this.repositories = new RepositoryLog(this.saved?.repositories, others);
   }
 
   get storedRows(): readonly SubmissionResult[] {
@@ -112,7 +116,9 @@ export class Regrade {
     const { options, selection, remove } = this.run;
     const removed = remove.length === 0 ? undefined : remove;
     const rows = Object.fromEntries(this.records);
-    return { options, ownSourcesHash: ownSourcesHash(selection.course), removed, rows };
+    const { entries } = this.repositories;
+    const repositories = entries.length === 0 ? undefined : entries;
+    return { options, ownSourcesHash: ownSourcesHash(selection.course), removed, rows, repositories };
   }
 
   /** The grades of the folder that this run changes, in the order of their keys. */

@@ -9,7 +9,7 @@ import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
 import { hashOfFiles } from '#teach/hand-in/part-files';
 
 import { type RunSettings, listed } from './check-kept';
-import { type RowMatch, borrowsFrom, findRows } from './same-student';
+import { type RowMatch, borrowsFrom, findRows, isMailedFor } from './same-student';
 import { type SavedClass, type SavedRow, forRecord } from './saved-class';
 
 const GRADE_OLDER = 'To grade them with this version, name their hand-ins. Their points can then change.';
@@ -70,7 +70,9 @@ export class RowPlan {
    */
   private withRemovals({ row, isByName }: RowMatch): RowMatch {
     const { key, namesake } = row.result;
-    const earlier = this.named.find(({ result }) => result.key === namesake) ?? row;
+    const authors = this.named.filter((other) => isMailedFor(row.student, other, this.saved!.rows));
+    const author = authors.length === 1 && !this.named.includes(row) ? authors[0] : undefined;
+    const earlier = this.named.find(({ result }) => result.key === namesake) ?? author ?? row;
     if (!this.removed.delete(earlier)) return { row, isByName };
     if (earlier !== row) this.removed.add(row);
     else if (!isByName && !this.saved!.removed.includes(key))

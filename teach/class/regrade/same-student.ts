@@ -2,6 +2,7 @@
 import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import { type Student, areGroupAndStudent } from '#teach/class/downloads/student';
+import { rowsNamedIn } from '#teach/class/mailed-work';
 import { wordsOf } from '#teach/gradebook/headers';
 
 import type { SavedRow } from './saved-class';
@@ -47,7 +48,7 @@ export function findRows(
   for (const kind of ['account', 'place', 'source'] as const) match(false, (student, row) => share(kind, student, row));
   const nameOf = new Map(students.map((student) => [student, nameKey(student.name)]));
   const hasName = (student: Student, row: SavedRow): boolean => names.get(row)!.includes(nameOf.get(student)!);
-  match(true, (student, row) => removed.has(row) && hasName(student, row));
+  match(true, (student, row) => removed.has(row) && (hasName(student, row) || isMailedFor(student, row, rows)));
   const [unclear] = match(true, (student, row) => !removed.has(row) && hasName(student, row));
   if (unclear !== undefined) throw new UsageError(visibleText(unclearMessage(...unclear)));
   // When groups change, a person could stay in a kept row, and be in a new one, too.
@@ -57,6 +58,13 @@ export function findRows(
     if (doubled.length > 0) throw new UsageError(visibleText(doubledMessage(student, doubled)));
   }
   return students.map((student) => matches.get(student));
+}
+
+/** Whether a hand-in from no platform is named after the student of a row from one, and fits no other row better. */
+export function isMailedFor({ name, platform }: Student, { result }: SavedRow, rows: readonly SavedRow[]): boolean {
+  if (platform !== undefined || result.platform === undefined) return false;
+  const uploads = rows.map((row) => row.result);
+  return rowsNamedIn(name, uploads).includes(result);
 }
 
 /** Whether a row has this student's account only by their name, so that its files are not from the platform. */

@@ -6,6 +6,7 @@ import type { StoredOwnTests } from '#teach/own-tests/same-tests';
 import { STUDENT } from '#teach/stored/class-shapes';
 import { fields, isObject, list, optional, table, text } from '#grader/shapes';
 
+import { LOGGED_SNAPSHOT, type LoggedSnapshot } from './repository-log';
 import type { RowRules } from './row-rules';
 
 /** The name of the record. No key has `_`. */
@@ -18,6 +19,8 @@ export interface ClassRecord extends Pick<StoredOwnTests, 'ownSourcesHash'> {
   readonly removed?: readonly string[];
   /** By key. */
   readonly rows: Readonly<Record<string, RowRecord>>;
+  /** What the repositories contained in each run. It outlives the rows. Missing if there were none. */
+  readonly repositories?: readonly LoggedSnapshot[];
 }
 
 export interface RowRecord {
@@ -39,6 +42,7 @@ export const CLASS_RECORD_SHAPE = fields<ClassRecord>({
   options: list(text),
   ownSourcesHash: maybeText,
   removed: optional(list(text)),
+  repositories: optional(list(LOGGED_SNAPSHOT)),
   rows: table(
     fields<RowRecord>({
       student: STUDENT,
@@ -60,6 +64,7 @@ export interface SavedClass {
   readonly ownTests: StoredOwnTests;
   /** See `ClassRecord`. */
   readonly removed: readonly string[];
+  readonly repositories: readonly LoggedSnapshot[];
   /** The rows with a hand-in. */
   readonly rows: readonly SavedRow[];
 }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
 
 import { zip } from '#teach/hand-in/testing/sample-hand-ins';
 
@@ -73,14 +73,6 @@ export class PlayedTerm extends SampleTerm {
       model.deadlines[event.assignment] += 1;
     this.write({ 'course.yml': this.courseFile(), 'roster.csv': this.gradebook() });
     if (event.kind === 'grade') await this.gradeSections(event.assignment);
-  }
-
-  /** Pastes the settings that `term` has printed into the course file. */
-  confirm(output: string): void {
-    const course = parse(this.text('course.yml')) as { assignments: Record<string, object> };
-    for (const [, name, setting] of output.matchAll(/assignment (\w+), and repeat the command: (confirm: \{.*?\})/g))
-      Object.assign(course.assignments[name!]!, parse(setting!));
-    this.write({ 'course.yml': stringify(course) });
   }
 
   /** Nobody hands in stubs after other work, or anything after complete work. */

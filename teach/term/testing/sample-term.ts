@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { Command } from 'commander';
 import { parse } from 'csv-parse/sync';
-import { stringify } from 'yaml';
+import { parse as parseYaml, stringify } from 'yaml';
 
 import { EDITION } from '#grader/catalogue/course';
 import { type Selection, select } from '#grader/run/plan/plan';
@@ -123,6 +123,14 @@ export class SampleTerm extends SampleFolder {
     } finally {
       write.mockRestore();
     }
+  }
+
+  /** Pastes the settings that `term` has printed into the course file. */
+  confirm(output: string): void {
+    const course = parseYaml(this.text('course.yml')) as { assignments: Record<string, object> };
+    for (const [, name, setting] of output.matchAll(/assignment (\w+), and repeat the command: (confirm: \{.*?\})/g))
+      Object.assign(course.assignments[name!]!, parseYaml(setting!));
+    this.write({ 'course.yml': stringify(course) });
   }
 
   text(name: string): string {
