@@ -1,5 +1,5 @@
 /** Goal: the name of a mailed file finds its author, and few others. Method: usual names, and a class of 900. */
-import { rowsNamedIn } from './mailed-work';
+import { mayReplace, rowsNamedIn } from './mailed-work';
 import type { SubmissionOrigin } from './results';
 
 function found(file: string, names: readonly string[]): string[] {
@@ -35,8 +35,21 @@ test('a file with two names finds both students', () => {
 
 test('in a class of 900 in which all share their first and last names with others, a full name finds one', () => {
   const thirty = (ending: string): string[] =>
-    [...'bdfgkl'].flatMap((first) => [...'mnprs'].map((second) => `${first}i${second}${ending}`));
+    'bdfgkl'.split('').flatMap((first) => 'mnprs'.split('').map((second) => `${first}i${second}${ending}`));
   const people = thirty('a').flatMap((first) => thirty('ton').map((last) => [first, last] as const));
   const names = people.map(([first, last]) => last + first);
   for (const i of [0, 417, 899]) expect(found(people[i]!.join(' '), names)).toEqual([names[i]]);
+});
+
+test('among 2,000 numbered teams, a mailed file may replace only the work of its own', () => {
+  const attempt = { number: 1, count: 1 };
+  const mailed = { key: 'mailed', name: 'Team 17', source: 'Team 17.zip', attempt } as SubmissionOrigin;
+  const teams = Array.from({ length: 2_000 }, (_, i) => ({
+    key: `team${i}`,
+    name: `team${i}`,
+    platform: 'canvas',
+    attempt,
+  }));
+  const rows = [mailed, ...(teams as SubmissionOrigin[])];
+  expect(rows.filter((row) => mayReplace(mailed, row, rows)).map(({ key }) => key)).toEqual(['team17']);
 });

@@ -21,8 +21,14 @@ export function mayReplace(mailed: NamedRow, uploaded: NamedRow, rows: readonly 
   if (mailed.people !== undefined || uploaded.contestedBy === mailed.source) return false;
   if (mailed.namesake === uploaded.key || uploaded.namesake === mailed.key) return false;
   if (typeof mailed.filesHash === 'string' && mailed.filesHash === uploaded.filesHash) return false;
-  return isNamedAfter(mailed.name, uploaded) && rowsNamedIn(mailed.name, rows).includes(uploaded);
+  const known = namedRows.get(rows) ?? new Map<string, readonly NamedRow[]>();
+  const named = known.get(mailed.name) ?? rowsNamedIn(mailed.name, rows);
+  namedRows.set(rows, known.set(mailed.name, named));
+  return named.includes(uploaded);
 }
+
+/** Each row of a class asks about the same names. A list of rows never changes, so the answers stay valid. */
+const namedRows = new WeakMap<readonly NamedRow[], Map<string, readonly NamedRow[]>>();
 
 /** The source files that lie in a download beside the hand-ins, by the rows after which they are named. */
 export function strayFiles(

@@ -82,10 +82,10 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     const unread = students.entries();
     const readRemaining = async (): Promise<void> => {
       for (const [i, student] of unread) {
-        const opened: HandInOptions['opened'] = async (git, place) => {
+        const opened: HandInOptions['opened'] = async (place, takeSnapshot) => {
           // A repository in a download is a copy of unknown age.
           const isCopy = place.folder && (student.platform !== undefined || isBelow(download.scratch, place.folder));
-          if (!isCopy) await regrade?.repositories.add(git, place, keys[i]!, readAt);
+          if (!isCopy) await regrade?.repositories.add({ key: keys[i]!, address: place.address }, readAt, takeSnapshot);
         };
         const submission =
           kept?.[i] ?? (await submissionOf(student, keys[i]!, { ...options, opened }, course?.settings[i]));

@@ -2,9 +2,6 @@
 import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 
-import type { GitRepository } from './repository';
-import type { RepositoryPlace } from './repository-snapshot';
-
 /** A file, a folder or a git repository that a student has handed in. */
 export type HandedItem =
   | {
@@ -52,7 +49,7 @@ export interface HandInOptions {
   /** List remote repositories without cloning them. The hand-in then has no files, no problem, and a note. */
   readonly skipsRemote?: boolean;
   /** Called for each repository that is cloned or lies on disk, even if none of its commits can be graded. */
-  readonly opened?: (git: GitRepository, place: RepositoryPlace) => Promise<void>;
+  readonly opened?: (place: RepositoryPlace, takeSnapshot: TakeSnapshot) => Promise<void>;
   /** Who reads the reason of a problem, and must act on it. Default: the instructor. */
   readonly audience?: 'instructor' | 'student';
 }
@@ -66,6 +63,30 @@ export interface FileAccount {
   /** Why it is ignored or ambiguous, or as what it is used. */
   readonly reason: string;
 }
+
+/** Where a repository was found. A bundle and a repository in an archive have no such place. */
+export interface RepositoryPlace {
+  /** See `RepositoryCommit.address`. */
+  readonly address: string;
+  /** The folder `.git`, or the bare repository. Missing if we have cloned it. */
+  readonly folder?: string;
+  /** The address from which that folder was cloned. */
+  readonly origin?: string;
+}
+
+export interface RepositorySnapshot {
+  /** It is equal for all clones of one repository. */
+  readonly location: string;
+  /** The last time at which this copy is known to have had all work, in ISO 8601. */
+  readonly completeAt: string;
+  /** For a shallow clone, the date before which it may lack commits. */
+  readonly shallowUntil?: string;
+  /** The commits of all branches and tags. See `shortHash`. */
+  readonly commits: readonly string[];
+}
+
+/** @param readAt a time before the repository was opened, in ISO 8601 */
+export type TakeSnapshot = (readAt: string) => Promise<RepositorySnapshot>;
 
 export interface RepositoryCommit {
   /** The address of the repository, without credentials. */

@@ -3,28 +3,8 @@ import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import { addressKey, isRepositoryAddress } from './git-addresses';
+import type { RepositoryPlace, RepositorySnapshot } from './hand-in';
 import type { GitRepository } from './repository';
-
-/** Where a repository was found. A bundle and a repository in an archive have no such place. */
-export interface RepositoryPlace {
-  /** See `RepositoryCommit.address`. */
-  readonly address: string;
-  /** The folder `.git`, or the bare repository. Missing if we have cloned it. */
-  readonly folder?: string;
-  /** The address from which that folder was cloned. */
-  readonly origin?: string;
-}
-
-export interface RepositorySnapshot {
-  /** It is equal for all clones of one repository. */
-  readonly location: string;
-  /** The last time at which this copy is known to have had all work, in ISO 8601. */
-  readonly completeAt: string;
-  /** For a shallow clone, the date before which it may lack commits. */
-  readonly shallowUntil?: string;
-  /** The commits of all branches and tags. See `shortHash`. */
-  readonly commits: readonly string[];
-}
 
 /** 48 bits are too many for a coincidence among the commits of one repository. */
 export function shortHash(commit: string): string {

@@ -16,12 +16,13 @@ import { Spool, type StoredBytes } from './archives/spool';
 import { type TreeFile, type TreeFolder, type TreeNode, entryFolder, filesOf, foldersOf } from './file-tree';
 import { HandInFindings } from './findings';
 import { GradedCommit } from './graded-commit';
-import type { HandInOptions, RepositoryCommit } from './hand-in';
+import type { HandInOptions, RepositoryCommit, RepositoryPlace } from './hand-in';
 import { isSource, decodeSource } from './part-files';
 import { readLooseFiles, readLooseHelpers } from './read-loose-files';
 import { hasStandardFile, readPartFolder } from './read-part-folder';
 import { isRemoteAddress, withoutCredentials } from './git-addresses';
 import { type Commit, GitRepository, isRepositoryFolder } from './repository';
+import { takeSnapshot } from './repository-snapshot';
 import { Unreadable, reasonOf, unlessUnreadable } from './unreadable';
 
 const NESTED_ARCHIVES_MAX = 5;
@@ -83,7 +84,7 @@ export class HandInSearch {
         { needsHistory, isFromStudent, branch },
         this.findings.allowances,
       );
-      await this.options.opened?.(git, { address: withoutCredentials(address) });
+      await this.report(git, { address: withoutCredentials(address) });
       await this.searchCommit(node, git, withoutCredentials(address), { depth: 0, branch });
     });
   }
@@ -280,8 +281,12 @@ export class HandInSearch {
   private async open(repository: TreeFolder, address: string): Promise<GitRepository> {
     const git = await GitRepository.copy(repository, this.newPath(), this.findings.allowances);
     const folder = repository.diskPath;
-    if (folder !== undefined) await this.options.opened?.(git, { address, folder, origin: await originIn(repository) });
+    if (folder !== undefined) await this.report(git, { address, folder, origin: await originIn(repository) });
     return git;
+  }
+
+  private async report(git: GitRepository, place: RepositoryPlace): Promise<void> {
+    await this.options.opened?.(place, (readAt) => takeSnapshot(git, place, readAt));
   }
 
   private async searchCommit(node: TreeNode, git: GitRepository, address: string, scope: Scope): Promise<void> {

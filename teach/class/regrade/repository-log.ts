@@ -4,14 +4,8 @@
  */
 import { type Check, fields, list, optional, text } from '#grader/shapes';
 import type { SubmissionOrigin } from '#teach/class/results';
-import type { LastChange } from '#teach/hand-in/hand-in';
-import type { GitRepository } from '#teach/hand-in/repository';
-import {
-  type RepositoryPlace,
-  type RepositorySnapshot,
-  shortHash,
-  takeSnapshot,
-} from '#teach/hand-in/repository-snapshot';
+import type { LastChange, RepositorySnapshot, TakeSnapshot } from '#teach/hand-in/hand-in';
+import { shortHash } from '#teach/hand-in/repository-snapshot';
 import { unlessUnreadable } from '#teach/hand-in/unreadable';
 import { time } from '#teach/stored/class-shapes';
 
@@ -19,8 +13,14 @@ import { time } from '#teach/stored/class-shapes';
 export interface LoggedSnapshot extends RepositorySnapshot {
   /** When the run began, in ISO 8601. */
   readonly readAt: string;
-  /** The row for which it was read, and the address in that row. Missing if it comes from another folder. */
-  readonly owner?: { readonly key: string; readonly address: string };
+  /** Missing if it comes from another folder. */
+  readonly owner?: Owner;
+}
+
+/** The row for which a repository was read, and its address in that row. */
+interface Owner {
+  readonly key: string;
+  readonly address: string;
 }
 
 export const LOGGED_SNAPSHOT: Check = fields<LoggedSnapshot>({
@@ -61,10 +61,9 @@ export class RepositoryLog {
   }
 
   /** Adds a repository, unless this run has already done so. If git cannot list its commits, it proves nothing. */
-  async add(git: GitRepository, place: RepositoryPlace, key: string, readAt: string): Promise<void> {
-    const owner = { key, address: place.address };
+  async add(owner: Owner, readAt: string, takeSnapshot: TakeSnapshot): Promise<void> {
     if (this.lastOf(owner)?.readAt === readAt) return;
-    const snapshot = await unlessUnreadable(takeSnapshot(git, place, readAt));
+    const snapshot = await unlessUnreadable(takeSnapshot(readAt));
     if (snapshot === undefined) return;
     const earlier = this.own.filter(({ location }) => location === snapshot.location);
     const known = new Set(earlier.flatMap(({ commits }) => commits));
@@ -78,7 +77,7 @@ export class RepositoryLog {
     return (change) => findArrival(change, snapshots);
   }
 
-  private lastOf({ key, address }: NonNullable<LoggedSnapshot['owner']>): LoggedSnapshot | undefined {
+  private lastOf({ key, address }: Owner): LoggedSnapshot | undefined {
     return this.own.findLast(({ owner }) => owner?.key === key && owner.address === address);
   }
 }
