@@ -86,3 +86,24 @@ test('a row of version 0.11.0 keeps the score of its last commit until it is gra
   expect(sample.term().cells('total')).toEqual(['ada,16']);
   expect(await total(policy)).toBe('ada,20');
 });
+
+test('an extension takes effect in the term without a new grade', async () => {
+  writeRepository('class/ada', [
+    [9, 'lab1'],
+    [12, 'nothing'],
+  ]);
+  const policy = { late: LATE, weights: [20] };
+  expect(await total(policy)).toBe('ada,16');
+  writeCourse(policy, { students: { ada: { extension: '2 days' } } });
+  expect(sample.term().cells('total')).toEqual(['ada,20']);
+});
+
+test('a late commit that competes is doubtful if a rebase has made it lose', async () => {
+  writeRepository('class/ada', [
+    [8, 'lab1/put-then-get'],
+    [9, 'nothing'],
+  ]);
+  sample.git('class/ada', 'commit --amend -m work', '2026-03-13T10:00:00Z');
+  expect(await total({ late: LATE, weights: [20] })).toBe('ada,');
+  expect(sample.term().output).toContain('Later work has more points');
+});

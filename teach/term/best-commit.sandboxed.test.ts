@@ -21,10 +21,10 @@ const ASSIGNMENTS = ['a', 'b', 'c'];
 const deadlineOf = (i: number): string => `2026-03-${10 + 3 * i} 23:59`;
 const timeOf = ([hours]: Commit): Date => new Date(Date.UTC(2026, 2, 11, hours, 30));
 
-const fails = fc.constantFrom('nothing', 'lab1/put-then-get', 'lab1/s', 'lab1/d', 'lab1');
-const later = fc.tuple(fc.integer({ min: 0, max: 240 }), fails);
+const fails = fc.constantFrom('nothing', 'lab1/put-then-get', 'lab1/s', 'lab1', 'lab1');
+const later = fc.tuple(fc.integer({ min: 0, max: 168 }), fails);
 const history = fc
-  .tuple(fails, fc.uniqueArray(later, { selector: ([hours]) => hours, minLength: 2, maxLength: 8 }))
+  .tuple(fails, fc.uniqueArray(later, { selector: ([hours]) => hours, minLength: 4, maxLength: 8 }))
   .map(([first, rest]): Commit[] => [[-24, first], ...rest.toSorted(([one], [other]) => one - other)]);
 const terms = fc.record({
   late: fc.record({
@@ -32,7 +32,8 @@ const terms = fc.record({
     'free-days': fc.constantFrom(0, 0, 1),
     'last-day': fc.integer({ min: 2, max: 4 }),
   }),
-  weights: fc.array(fc.constantFrom(5, 20, 100), { minLength: 3, maxLength: 3 }),
+  // A wrong choice shows if it spends late days on a small assignment before a large one.
+  weights: fc.constantFrom([1, 100, 20], [1, 10, 100]),
   histories: fc.array(history, { minLength: STUDENTS, maxLength: STUDENTS }),
 });
 

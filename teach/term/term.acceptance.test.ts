@@ -160,7 +160,7 @@ test('each part has its own penalty; an extension needs a new grade only if late
   const write = (students: string): void =>
     sample.write({
       'course.yml': `timezone: UTC\nassignments: { a: { parts: { lab1: 10, lab2aa: 10 }, deadline: 2027-03-10 23:59,
-        ${LATE}, students: { ${students} } } }`,
+        commit: last, ${LATE}, students: { ${students} } } }`,
     });
   for (const [name, day] of Object.entries({ 'a/ada': 12, 'a/bob': 17 })) {
     commit(name, solution(name), march(1));
@@ -271,7 +271,7 @@ describe('class and term ask for a second look', () => {
 
   test('but not at a late change of timely work, or an amendment on the same late day', async () => {
     const steps: [string, number][] = [
-      ['nothing', 9],
+      ['lab1', 9],
       ['none', 12],
     ];
     expect(await looks(steps)).toEqual([16, '']);

@@ -182,6 +182,10 @@ describe('the archive for Gradescope', () => {
       writeFileSync(metadata, JSON.stringify({ created_at: '2027-03-29T03:00:00.365935-07:00', users: [] }));
       const [status, results] = await gradeSubmission(solve);
       expect([status, JSON.parse(results)]).toMatchObject([0, { score: 18, tests: [{ score: 20, max_score: 20 }] }]);
+      const previous = [{ submission_time: '2027-03-29T03:00:00-07:00', score: '18.0' }];
+      writeFileSync(metadata, JSON.stringify({ created_at: '2027-04-09T03:00:00Z', previous_submissions: previous }));
+      const [, tooLate] = await gradeSubmission((folder) => mkdirSync(join(folder, 'lab 1')));
+      expect(JSON.parse(tooLate)).toMatchObject({ score: 18 });
     } finally {
       rmSync(policy);
     }
