@@ -3,6 +3,7 @@ import type { WorkTiming } from '#teach/course/work-score';
 import type { Gradebook } from '#teach/gradebook/gradebook';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
+import type { RepositoryLog } from './regrade/repository-log';
 import type { SubmissionOrigin, SubmissionState } from './results';
 
 /** A row of the results before any test runs: a student or a group, and the files to grade. */
@@ -15,7 +16,7 @@ export interface Submission extends SubmissionOrigin {
   readonly problem?: { readonly state: Exclude<SubmissionState, 'graded' | 'no verdict'>; readonly reason: string };
   /** How late it is by the course file. Only with a course file. */
   readonly timing?: WorkTiming;
-  /** With `attempt: best`, all attempts that may count, the oldest first. The row itself is one of them. */
+  /** If the best attempt or commit counts, all that compete, the oldest first. The row itself is one of them. */
   readonly rivals?: { readonly assignment: Assignment; readonly attempts: readonly Submission[] };
 }
 
@@ -29,6 +30,8 @@ export interface FoundClass {
   readonly submissions: readonly Submission[];
   /** When the reading began, in ISO 8601. */
   readonly readAt?: string;
+  /** What the repositories have contained in this run and in earlier ones. */
+  readonly repositories?: RepositoryLog;
   /** The input files that belong to no submission. */
   readonly account: readonly FileAccount[];
   /** Writes the file for the learning platform. Its students are the first of `submissions`, in the same order. */

@@ -35,6 +35,8 @@ export interface HandInOptions {
    * branch, take the last commit that is not later than `until`, if it has one.
    */
   readonly commit?: { readonly before: Date } | { readonly revision: string; readonly until?: Date };
+  /** Whether a later commit is graded, too. A part that has work only there then needs no decision. */
+  readonly hasLaterRival?: boolean;
   /**
    * Whether two versions of a file have the same code. A commit that changes no code is no change. Default: the bytes
    * must be equal. The caller provides it, so that the autograder for Gradescope needs no parser.
@@ -46,6 +48,8 @@ export interface HandInOptions {
   readonly use?: string;
   /** List remote repositories without cloning them. The hand-in then has no files, no problem, and a note. */
   readonly skipsRemote?: boolean;
+  /** Called for each repository that is cloned or lies on disk, even if none of its commits can be graded. */
+  readonly opened?: (place: RepositoryPlace, takeSnapshot: TakeSnapshot) => Promise<void>;
   /** Who reads the reason of a problem, and must act on it. Default: the instructor. */
   readonly audience?: 'instructor' | 'student';
 }
@@ -59,6 +63,30 @@ export interface FileAccount {
   /** Why it is ignored or ambiguous, or as what it is used. */
   readonly reason: string;
 }
+
+/** Where a repository was found. A bundle and a repository in an archive have no such place. */
+export interface RepositoryPlace {
+  /** See `RepositoryCommit.address`. */
+  readonly address: string;
+  /** The folder `.git`, or the bare repository. Missing if we have cloned it. */
+  readonly folder?: string;
+  /** The address from which that folder was cloned. */
+  readonly origin?: string;
+}
+
+export interface RepositorySnapshot {
+  /** It is equal for all clones of one repository. */
+  readonly location: string;
+  /** The last time at which this copy is known to have had all work, in ISO 8601. */
+  readonly completeAt: string;
+  /** For a shallow clone, the date before which it may lack commits. */
+  readonly shallowUntil?: string;
+  /** The commits of all branches and tags. See `shortHash`. */
+  readonly commits: readonly string[];
+}
+
+/** @param readAt a time before the repository was opened, in ISO 8601 */
+export type TakeSnapshot = (readAt: string) => Promise<RepositorySnapshot>;
 
 export interface RepositoryCommit {
   /** The address of the repository, without credentials. */
