@@ -1,10 +1,8 @@
 import type { Computation, Computed, Coprocessor } from '#cluster/transactions/coprocessor';
 import type { KeyValue } from '#kit/engine';
-import { NotImplemented } from '#kit/errors';
 import { SqlError, isSqlError, sqlError } from '#kit/sql/errors';
 import { encodeRow } from '#labs/lab6a/row-codec';
 import { GroupTable } from '#sql/executor/group-table';
-import { Interruption } from '#sql/executor/interruption';
 import { MemoryBudget } from '#sql/executor/memory-budget';
 import { readEntry } from '#sql/executor/read-entry';
 import { toBoolean } from '#sql/expressions/expression';
@@ -13,6 +11,7 @@ import { MemoryAccount, MemoryPool } from '#sql/limits/memory-pool';
 import type { Row } from '#kit/sql/value';
 
 import { LENGTH_BYTES, type PartialRow, encodeError, encodeRows } from './results';
+import { SharedSlices, WorkBudget, leftToServer } from './store-budget';
 import { type StoreScan, decodeScan } from './store-scan';
 
 /**
@@ -35,28 +34,32 @@ export function sqlCoprocessor(keyPrefix: Uint8Array): Coprocessor {
   const pool = new MemoryPool(STORE_BYTES_MAX, (size) =>
     sqlError('ER_OUT_OF_SORTMEMORY', `it needs more than ${size} MiB`),
   );
-  return { keyPrefix, compute: (computation) => compute(computation, new MemoryAccount(pool)) };
+  const slices = new SharedSlices();
+  return { keyPrefix, compute: (computation) => compute(computation, new MemoryAccount(pool), slices) };
 }
 
-async function compute({ data, entries, maxRows, runtime }: Computation, account: MemoryAccount): Promise<Computed> {
-  const interruption = runtime && new Interruption(runtime);
-  const endMs = (runtime?.now() ?? 0) + REQUEST_MS_MAX;
+async function compute(computation: Computation, account: MemoryAccount, slices: SharedSlices): Promise<Computed> {
+  const { data, entries, maxRows, runtime } = computation;
+  const budget = new WorkBudget(runtime);
+  const nowMs = (): number => runtime?.now() ?? 0;
+  const endMs = nowMs() + REQUEST_MS_MAX;
   try {
-    const run = new ScanRun(decodeScan(data, new HeldValues(account)), maxRows, new MemoryBudget(undefined, account));
-    for await (const batch of entries) {
-      if (interruption?.isDue === true) await interruption.pause();
-      for (const entry of batch) {
-        const isFull = run.take(entry);
-        const isDue = interruption?.isDue === true;
-        if (isFull || (isDue && runtime!.now() >= endMs)) return { data: run.results(), last: entry.key };
-        if (isDue) await interruption.pause();
+    const scan = await slices.run(runtime, () => budget.run((bytes) => decodeScan(bytes, new HeldValues(account)), data));
+    const run = new ScanRun(scan, maxRows, new MemoryBudget(undefined, account));
+    for await (const batch of entries)
+      for (let next = 0; next < batch.length; ) {
+        const part = await slices.run(runtime, (isDue): Computed | undefined => {
+          let isFull: boolean;
+          do isFull = budget.run(run.take, batch[next++]!);
+          while (!isFull && next < batch.length && !isDue());
+          return isFull || nowMs() >= endMs ? { data: run.results(), last: batch[next - 1]!.key } : undefined;
+        });
+        if (part !== undefined) return part;
       }
-    }
-    return { data: run.results() };
+    return { data: await slices.run(runtime, () => run.results()) };
   } catch (error) {
-    // The SQL server has more memory, and reads the range itself.
-    if (isSqlError(error, 'ER_OUT_OF_SORTMEMORY'))
-      throw new NotImplemented(`this computation at a store: ${error.message}`);
+    // The SQL server has more memory.
+    if (isSqlError(error, 'ER_OUT_OF_SORTMEMORY')) throw leftToServer(error.message);
     if (error instanceof SqlError) return { data: encodeError(error) };
     throw error;
   } finally {
@@ -82,13 +85,13 @@ class ScanRun {
    * Decodes a key-value entry into a row, and adds the row to the result if it passes the filter.
    * @returns whether a limit was reached
    */
-  take(entry: KeyValue): boolean {
+  readonly take = (entry: KeyValue): boolean => {
     const { source, filter } = this.scan;
     const row = readEntry(source, entry);
     if (filter.every(({ evaluate }) => toBoolean(evaluate(row)) === true)) this.add(row);
     const isLarge = this.bytes >= RESULT_BYTES_MAX || this.memory.usedBytes >= GROUP_BYTES_MAX;
     return --this.entriesLeft === 0 || isLarge || this.rows.length >= this.maxRows;
-  }
+  };
 
   private add(row: Row): void {
     if (this.groups !== undefined) return this.groups.add(row);

@@ -7,6 +7,7 @@ import type { SessionContext } from '#sql/expressions/compile-context';
 import { type Expression, constant, counted, valueIfConstant } from '#sql/expressions/expression';
 import type { Operation } from '#sql/expressions/operation';
 import type { HeldValues } from '#sql/limits/held-values';
+import { spend, stepsToRead } from '#sql/limits/work';
 import { largeValueBytes } from '#sql/values/memory-size';
 import { Decimal } from '#kit/sql/decimal';
 import type { SqlType } from '#sql/values/sql-type';
@@ -102,15 +103,41 @@ const NO_SESSION: Omit<SessionContext, 'heldValues'> = {
   variable: () => undefined,
 };
 
-/** The inverse of `toPortable`. @throws SqlError if this store does not know the operation */
-export function fromPortable(portable: PortableExpression, heldValues: HeldValues): Expression {
+/** The steps for building one expression, without its constants. */
+const BUILD_STEPS = 20;
+/** Even if a function combines all of its short arguments in pairs, that is little work. */
+const SHORT_STEPS_MAX = 256;
+
+/**
+ * The inverse of `toPortable`. Each value is charged to the store's budget before an operation gets it. So the budget
+ * covers all operations, aggregates and grouping keys, and constant folding, too.
+ * @param reads how often the value may be read. A function may combine each of its arguments with each other one
+ * @throws SqlError if this store does not know the operation
+ */
+export function fromPortable(portable: PortableExpression, heldValues: HeldValues, reads = 1): Expression {
+  spend(BUILD_STEPS);
+  const expression = rebuild(portable, heldValues);
+  const { evaluate } = expression;
+  const charged = (row: Row): Value => {
+    const value = evaluate(row);
+    const steps = stepsToRead(value);
+    spend(steps > SHORT_STEPS_MAX ? steps * reads : steps);
+    return value;
+  };
+  // The expression must keep its identity, by which `heldValues` knows it.
+  return Object.assign(expression, { evaluate: charged });
+}
+
+function rebuild(portable: PortableExpression, heldValues: HeldValues): Expression {
   if ('value' in portable) {
     const { value, type, isOfOuterRow } = portable;
     return { ...constant(ownValue(value), type), ...(isOfOuterRow && { isOfOuterRow, isConstant: false }) };
   }
   if ('operation' in portable) {
-    const operands = portable.operands.map((operand) => fromPortable(operand, heldValues));
-    return applyOperation(portable.operation, operands, { ...NO_SESSION, heldValues });
+    const { operation } = portable;
+    const reads = operation.kind === 'call' ? portable.operands.length : 1;
+    const operands = portable.operands.map((operand) => fromPortable(operand, heldValues, reads));
+    return applyOperation(operation, operands, { ...NO_SESSION, heldValues });
   }
   const { slot, type } = portable;
   const evaluate = (row: Row): Value => row[slot]!;

@@ -5,9 +5,11 @@ import type { EntrySource } from '#sql/executor/read-entry';
 import { makeAggregate } from '#sql/expressions/aggregates';
 import type { Expression } from '#sql/expressions/expression';
 import type { HeldValues } from '#sql/limits/held-values';
+import { spend } from '#sql/limits/work';
 
 import { formatOfRows } from './format-of-rows';
 import { type PortableExpression, fromPortable, toPortable } from './portable-expression';
+import { leftToServer } from './store-budget';
 
 /**
  * A scan of a table or an index that is pushed down to a store. Its expressions refer to a row of the table: the
@@ -27,7 +29,7 @@ export interface StoreScan {
  * The version of the scan's encoding, and of the meaning of its expressions. Raise it if an expression can get another
  * value. A store rejects other versions, and the SQL server then executes the scan itself.
  */
-const VERSION = 5;
+const VERSION = 6;
 
 interface PortableScan {
   readonly version: number;
@@ -62,6 +64,8 @@ export function encodeScan(
 }
 
 const decoder = new TextDecoder();
+/** `JSON.parse` is native code, and reads several bytes in the time of a step. */
+const PARSED_BYTES_PER_STEP = 8;
 
 /**
  * @throws NotImplemented if the scan has another version, another row format, or an operation that this store does not
@@ -69,6 +73,7 @@ const decoder = new TextDecoder();
  */
 export function decodeScan(bytes: Uint8Array, heldValues: HeldValues): StoreScan {
   const rebuilt = (portable: PortableExpression): Expression => fromPortable(portable, heldValues);
+  spend(bytes.length / PARSED_BYTES_PER_STEP);
   try {
     const { version, format, source, filter, columns, keys, aggregates } = JSON.parse(
       decoder.decode(bytes),
@@ -88,6 +93,6 @@ export function decodeScan(bytes: Uint8Array, heldValues: HeldValues): StoreScan
       };
     return { source, filter: filter.map(rebuilt), columns, ...(grouping && { grouping }) };
   } catch (error) {
-    throw new NotImplemented(`this computation at a store: ${(error as Error).message}`);
+    throw error instanceof NotImplemented ? error : leftToServer((error as Error).message);
   }
 }

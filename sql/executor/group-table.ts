@@ -1,5 +1,6 @@
 import type { Accumulator, Aggregate } from '#sql/expressions/aggregates';
 import type { Expression } from '#sql/expressions/expression';
+import { checkpoint, passCheckpoint } from '#sql/limits/sliced-evaluation';
 import { hashKeyOf } from '#sql/values/compare';
 import { ARRAY_BYTES, keyBytes, rowBytes } from '#sql/values/memory-size';
 import type { Row, Value } from '#kit/sql/value';
@@ -34,13 +35,14 @@ export class GroupTable {
   ) {
     this.keys = grouping.keys.map(({ evaluate, type }) => {
       const hash = hashKeyOf(type);
-      return (row) => hash(evaluate(row));
+      return checkpoint((row) => hash(evaluate(row)));
     });
   }
 
-  add(row: Row): void {
-    for (const accumulator of this.groupOf(row).accumulators) accumulator.add(row);
-  }
+  /** Adding to an accumulator must not be repeated, so it is a checkpoint: see `evaluateInSlices`. */
+  readonly add = (row: Row): void => {
+    for (const accumulator of this.groupOf(row).accumulators) passCheckpoint(accumulator, accumulator.add, row);
+  };
 
   /**
    * Merges a partial group that a store has aggregated.

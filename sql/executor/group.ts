@@ -1,3 +1,4 @@
+import { evaluateInSlices } from '#sql/limits/sliced-evaluation';
 import type { Row } from '#kit/sql/value';
 
 import { GroupTable, type Grouping } from './group-table';
@@ -28,7 +29,8 @@ export class GroupRows implements PlanNode {
       for (const row of batch) {
         if (interruption.isDue) await interruption.pause();
         for (const subquery of subqueries) await subquery.run(row);
-        groups.add(row);
+        const paused = evaluateInSlices(interruption, groups.add, row);
+        if (paused !== undefined) await paused;
       }
     yield* inBatches(groups.results(width), execution);
   }

@@ -23,6 +23,10 @@ export class Interruption {
     this.sliceEndMs = runtime.now() + SLICE_MS;
   }
 
+  now(): number {
+    return this.runtime.now();
+  }
+
   /** Whether the caller must call `pause`. It is cheap enough to ask for each row. */
   get isDue(): boolean {
     return --this.stepsLeft <= 0 || this.runtime.now() >= this.sliceEndMs;

@@ -1,4 +1,5 @@
-import { type Expression, evaluateWithQueries, toBoolean } from '#sql/expressions/expression';
+import { type Expression, toBoolean } from '#sql/expressions/expression';
+import { evaluateInSlices } from '#sql/limits/sliced-evaluation';
 import type { Row } from '#kit/sql/value';
 
 import type { Execution } from './plan-node';
@@ -13,13 +14,13 @@ export async function filterRows(
 ): Promise<readonly Row[]> {
   if (interruption.isDue) await interruption.pause();
   let found = rows;
-  for (const condition of filter) {
-    const isSimple = condition.subqueries.length === 0;
+  for (const { subqueries, evaluate } of filter) {
     const kept: Row[] = [];
     for (const row of found) {
       if (interruption.isDue) await interruption.pause();
-      if (toBoolean(isSimple ? condition.evaluate(row) : await evaluateWithQueries(condition, row)) === true)
-        kept.push(row);
+      for (const subquery of subqueries) await subquery.run(row);
+      const value = evaluateInSlices(interruption, evaluate, row);
+      if (toBoolean(value instanceof Promise ? await value : value) === true) kept.push(row);
     }
     found = kept;
   }

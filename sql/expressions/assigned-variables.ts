@@ -1,5 +1,6 @@
 /** `@name := value`, and the reads of such a variable in the same statement. Other variables are constants. */
 import { unsupported } from '#kit/sql/errors';
+import { checkpoint } from '#sql/limits/sliced-evaluation';
 import { convert } from '#sql/values/convert';
 
 import type { AssignedVariables, CompileContext } from './compile-context';
@@ -10,20 +11,21 @@ export function assignment(name: string, operand: Expression, context: CompileCo
   const variables = useVariables(context);
   const { type } = operand;
   variables.declareAssignment(name, type);
-  return deriveExpression(type, [{ ...operand, isConstant: false, needsSession: true }], (row) => {
+  const assign = checkpoint((row) => {
     const value = operand.evaluate(row);
     variables.set(name, { value, type });
     return value;
   });
+  return deriveExpression(type, [{ ...operand, isConstant: false, needsSession: true }], assign);
 }
 
 export function assignedVariable(name: string, context: CompileContext): Expression {
   const variables = useVariables(context);
   const type = variables.typeToRead(name);
-  const evaluate: Expression['evaluate'] = () => {
+  const evaluate = checkpoint(() => {
     const found = variables.get(name);
     return convert(found.value, found.type, type);
-  };
+  });
   return { type, evaluate, uses: 0, isConstant: false, subqueries: [], needsSession: true };
 }
 

@@ -17,7 +17,7 @@ import {
 } from './expression';
 import { BOOLEAN } from './integer-types';
 import { type Pattern, likePattern } from './like-pattern';
-import { regexpPattern } from './regexp/regexp-pattern';
+import { icuPattern, regexpPattern } from './regexp/regexp-pattern';
 import { stringForm } from './strings';
 
 /** An operand that is used as a condition. `toBoolean` does not know the type, so strings and dates become numbers. */
@@ -82,6 +82,9 @@ export function regexp(operand: Expression, pattern: Expression, session: Sessio
   return matched('regexp', [operand, pattern], session, regexpPattern);
 }
 
+/** `m`: multiline mode. `n`: a dot also matches a line end. `u`: only a line feed ends a line. */
+const ICU_FLAGS: Readonly<Record<string, string>> = { m: 'm', n: 's', u: 'd' };
+
 /** MySQL's `REGEXP_LIKE`. Its flags override the collation: `c` for case-sensitive, and `i` for the opposite. */
 export function regexpLike([operand, pattern, given]: readonly Expression[], session: SessionContext): Expression {
   if (given?.isConstant === false) throw unsupported('REGEXP_LIKE with flags that are not constant');
@@ -89,12 +92,12 @@ export function regexpLike([operand, pattern, given]: readonly Expression[], ses
   if (value === null) return constant(null, BOOLEAN);
   const flags = toText(value);
   if (!/^[cimnu]*$/.test(flags)) throw sqlError('ER_WRONG_ARGUMENTS', 'Incorrect arguments to regexp_like');
-  // `m`: multiline mode. `n`: a dot also matches a newline. `u` (only `\n` ends a line) is always on.
-  const modes = (flags.includes('m') ? '(?m)' : '') + (flags.includes('n') ? '(?s)' : '');
+  const modes = Array.from(new Set(flags), (flag) => ICU_FLAGS[flag] ?? '').join('');
   const lastCase = flags.replace(/[^ci]/g, '').at(-1);
-  return matched('regexp_like', [operand!, pattern!], session, (text, collation) =>
-    regexpPattern(modes + text, collation, lastCase === undefined ? collation.isCaseSensitive : lastCase === 'c'),
-  );
+  return matched('regexp_like', [operand!, pattern!], session, (text, collation) => {
+    const ignoresCase = lastCase === undefined ? !collation.isCaseSensitive : lastCase === 'i';
+    return icuPattern(text, ignoresCase ? `i${modes}` : modes);
+  });
 }
 
 function matched(

@@ -1,5 +1,7 @@
 import type { HeldValues } from '#sql/limits/held-values';
+import { checkpoint } from '#sql/limits/sliced-evaluation';
 import { checkValueSize, isStringOverflow, valueTooLarge } from '#sql/limits/value-size';
+import { spend, stepsToRead } from '#sql/limits/work';
 import type { BinaryOperator } from '#sql/parser/ast';
 import { Decimal } from '#kit/sql/decimal';
 import { convert, needsConversion, toDouble } from '#sql/values/convert';
@@ -67,16 +69,20 @@ export function constant(value: Value, type: SqlType): Expression {
   return { type, evaluate: () => value, uses: 0, isConstant: true, subqueries: [] };
 }
 
-/** Builds an expression that is computed from operands. If all operands are constant, it is folded to a constant. */
+/**
+ * Builds an expression that is computed from operands. If all operands are constant, it is folded to a constant.
+ * An operation on strings can be slow, so it is a checkpoint: see `evaluateInSlices`.
+ */
 export function deriveExpression(
   type: SqlType,
   operands: readonly Expression[],
   evaluate: (row: Row) => Value,
 ): Expression {
   const isConstant = operands.every((operand) => operand.isConstant);
+  const hasStrings = isString(type) || operands.some((operand) => isString(operand.type));
   const found = {
     type,
-    evaluate,
+    evaluate: hasStrings && !isConstant ? checkpoint(evaluate) : evaluate,
     uses: usedSources(operands),
     isConstant,
     subqueries: operands.flatMap(({ subqueries }) => subqueries),
@@ -149,9 +155,13 @@ export function evaluatedOnce(operand: Expression, held: HeldValues): readonly [
   if (operand.isConstant || operand.slot !== undefined) return [operand, operand];
   let value: Value = null;
   const { type, uses, evaluate } = retained(operand, held);
+  const again = (): Value => {
+    spend(stepsToRead(value));
+    return value;
+  };
   return [
     deriveExpression(type, [operand], (row) => (value = evaluate(row))),
-    { type, evaluate: () => value, uses, isConstant: false, subqueries: [] },
+    { type, evaluate: again, uses, isConstant: false, subqueries: [] },
   ];
 }
 

@@ -1,5 +1,6 @@
 /** The patterns of `LIKE`: `%` stands for any text, and `_` for one character. */
 import { type SqlError, sqlError } from '#kit/sql/errors';
+import { spend } from '#sql/limits/work';
 import { CODE_POINT_COLLATION, type Collation } from '#sql/values/collations';
 
 import { characterCount, collationNormalizer, searchFor, widthAt } from './strings';
@@ -39,7 +40,9 @@ export function likePattern(pattern: string, escape: string, collation: Collatio
           start = searches[i]!(text, start + 1);
           if (start < 0 || start + sizes[i]! > text.length) return false;
           at = isInsideCharacter(text, start) ? -1 : endOfMatch(text, start, middle[i]!);
-          if (at < 0 && (steps += sizes[i]!) > STEPS_MAX) throw tooComplex('LIKE');
+          if (at >= 0) break;
+          spend(sizes[i]!);
+          if ((steps += sizes[i]!) > STEPS_MAX) throw tooComplex('LIKE');
         } while (at < 0);
       }
       let start = text.length;

@@ -1,5 +1,7 @@
 /** `IN`, for values and for rows. Constants and the results of subqueries are looked up in hash sets. */
 import type { Row } from '#kit/sql/value';
+import { passCheckpoint } from '#sql/limits/sliced-evaluation';
+import { spend } from '#sql/limits/work';
 import { hashKeyOf } from '#sql/values/compare';
 import { ARRAY_BYTES, keyBytes, rowBytes } from '#sql/values/memory-size';
 import type { SqlType } from '#sql/values/sql-type';
@@ -36,27 +38,29 @@ export class RowSet {
 
   /** @returns `null` if no row is equal, but one would be with other values in place of the NULLs */
   has(row: Row): boolean | null {
-    const keys = this.keysOf(row);
+    return this.hasKeys(this.keysOf(row));
+  }
+
+  hasKeys(keys: Keys): boolean | null {
     const hasNull = keys.includes(null);
     if (!hasNull && this.complete.has(keys.join(''))) return true;
+    spend(keys.length * (this.withNulls.size + (hasNull ? this.complete.size : 0)));
     for (const other of this.withNulls.values()) if (canBeEqual(keys, other)) return null;
     if (hasNull) for (const other of this.complete.values()) if (canBeEqual(keys, other)) return null;
     return false;
   }
 
-  /** Compares two rows that need not be in the set. */
-  areEqual(left: Row, right: Row): boolean | null {
-    const [first, second] = [this.keysOf(left), this.keysOf(right)];
-    return canBeEqual(first, second) && (first.includes(null) || second.includes(null) ? null : true);
-  }
-
-  private keysOf(row: Row): Keys {
+  keysOf(row: Row): Keys {
     return this.hashKeys.map((keyOf, i) => (row[i] === null ? null : keyOf(row[i]!)));
   }
 }
 
 function canBeEqual(left: Keys, right: Keys): boolean {
   return left.every((key, i) => key === null || right[i] === null || key === right[i]);
+}
+
+function areEqual(left: Keys, right: Keys): boolean | null {
+  return canBeEqual(left, right) && (left.includes(null) || right.includes(null) ? null : true);
 }
 
 /** The items of a list that are compared with the operand in the same types. */
@@ -125,15 +129,12 @@ export function columnOf(list: readonly Expression[], column: number, width: num
 function findIn(groups: readonly Group[], row: Row): boolean | null {
   let found: boolean | null = false;
   for (const { operand, constants, others } of groups) {
-    const values = operand.map(({ evaluate }) => evaluate(row));
+    // The key of a long text is slow to compute, so each key is a checkpoint.
+    const keysOf = (item: readonly Expression[]): Keys =>
+      passCheckpoint(item, () => constants.keysOf(item.map(({ evaluate }) => evaluate(row))), row);
+    const keys = keysOf(operand);
     for (let i = -1; i < others.length; i++) {
-      const isEqual =
-        i < 0
-          ? constants.has(values)
-          : constants.areEqual(
-              values,
-              others[i]!.map(({ evaluate }) => evaluate(row)),
-            );
+      const isEqual = i < 0 ? constants.hasKeys(keys) : areEqual(keys, keysOf(others[i]!));
       if (isEqual === true) return true;
       if (isEqual === null) found = null;
     }

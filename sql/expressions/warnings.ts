@@ -1,5 +1,6 @@
 /** Operations that MySQL completes with a warning. In a write in strict mode, the warning is an error. */
 import { type SqlError, sqlError } from '#kit/sql/errors';
+import { isRepeating } from '#sql/limits/sliced-evaluation';
 import type { SqlType } from '#sql/values/sql-type';
 
 import type { SessionContext } from './compile-context';
@@ -11,7 +12,7 @@ export { isParsedAsNumber, truncated } from './invalid-values';
 /** @returns `null`, which is the result of most operations that warn */
 export function warn(session: SessionContext, warning: SqlError): null {
   if (session.isStrict === true) throw warning;
-  session.warn?.(warning);
+  if (!isRepeating()) session.warn?.(warning);
   return null;
 }
 

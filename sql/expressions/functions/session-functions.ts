@@ -1,6 +1,7 @@
 /** Functions that read or change the state of the session, or that wait. */
 import { sqlError, unsupported } from '#kit/sql/errors';
 import { type Value, booleanOf } from '#kit/sql/value';
+import { checkpoint } from '#sql/limits/sliced-evaluation';
 import { SERVER_VERSION } from '#sql/server-version';
 import { toDouble, toInteger, toText } from '#sql/values/convert';
 import { DOUBLE, INTEGER, type SqlType, UNSIGNED } from '#sql/values/sql-type';
@@ -20,7 +21,7 @@ function fact(type: SqlType, read: (session: SessionContext) => Value): SqlFunct
 
 /** Defines a non-deterministic function, which is evaluated again for each row. */
 function changing(type: SqlType, evaluate: () => Value): SqlFunction {
-  return { count: [0, 0], call: () => ({ type, evaluate, uses: 0, isConstant: false, subqueries: [] }) };
+  return { count: [0, 0], call: () => ({ type, evaluate: checkpoint(evaluate), uses: 0, isConstant: false, subqueries: [] }) };
 }
 
 /**
@@ -36,7 +37,7 @@ function randomFraction(): number {
 function seededRandom(seed: Expression): Expression {
   const modulus = 0x3fffffff;
   let state: readonly [number, number] | undefined;
-  return deriveExpression(DOUBLE, [{ ...seed, isConstant: false, needsSession: true }], (row) => {
+  const draw = checkpoint((row) => {
     if (state === undefined || !seed.isConstant) {
       const start = toInteger(seed.evaluate(row) ?? 0n, seed.type);
       const reduced = (value: bigint): number => Number(BigInt.asUintN(32, value)) % modulus;
@@ -46,6 +47,7 @@ function seededRandom(seed: Expression): Expression {
     state = [next, (next + state[1] + 33) % modulus];
     return next / modulus;
   });
+  return deriveExpression(DOUBLE, [{ ...seed, isConstant: false, needsSession: true }], draw);
 }
 
 function effectsOf({ effects }: SessionContext, name: string): SessionEffects {
@@ -88,12 +90,13 @@ function ofLock(
 function lastInsertId([operand]: readonly Expression[], session: SessionContext): Expression {
   if (operand === undefined) return constant(session.lastInsertId, UNSIGNED);
   const effects = effectsOf(session, 'LAST_INSERT_ID with an argument');
-  return deriveExpression(UNSIGNED, [{ ...operand, isConstant: false, needsSession: true }], (row) => {
+  const remember = checkpoint((row) => {
     const value = operand.evaluate(row);
     const id = value === null ? null : BigInt.asUintN(64, toInteger(value, operand.type));
     effects.setLastInsertId(id ?? 0n);
     return id;
   });
+  return deriveExpression(UNSIGNED, [{ ...operand, isConstant: false, needsSession: true }], remember);
 }
 
 const database = fact(SYSTEM_TEXT, (session) => (session.database === '' ? null : session.database));

@@ -3,6 +3,7 @@ import { SCALE_MAX } from '#kit/sql/decimal';
 import { sqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 import { VALUE_BYTES_MAX } from '#sql/limits/value-size';
+import { spend } from '#sql/limits/work';
 import { DOUBLE, decimalType, isExact, isTemporal } from '#sql/values/sql-type';
 
 import { toIntegerArgument } from '../arithmetic';
@@ -29,7 +30,10 @@ const REPEATED_MAX = 16 * 1024 * 1024;
 
 /** As in MySQL, a result that is too long becomes NULL. */
 export function limited(length: number, max: number, session: SessionContext, build: () => string): string | null {
-  if (length <= max) return build();
+  if (length <= max) {
+    spend(Math.max(0, length));
+    return build();
+  }
   return warn(
     session,
     sqlError('ER_WARN_ALLOWED_PACKET_OVERFLOWED', `Result of a function was larger than ${max} characters - truncated`),

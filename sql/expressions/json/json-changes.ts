@@ -2,6 +2,7 @@
 import type { ErrorName } from '#kit/sql/error-codes';
 import { sqlError } from '#kit/sql/errors';
 import type { Row, Value } from '#kit/sql/value';
+import { spend } from '#sql/limits/work';
 import { toText } from '#sql/values/convert';
 import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from '#sql/values/json-text';
 
@@ -24,6 +25,7 @@ function changed(json: Json, [leg, ...rest]: readonly Leg[], change: Change): Js
   const added = adds && rest.length === 0 ? value : undefined;
   const isRemoved = value === undefined && rest.length === 0;
   const { items, keys } = typeof json === 'string' ? { items: undefined, keys: undefined } : json;
+  spend(items?.length ?? 1);
   const changedAt = (at: number): Json =>
     isRemoved
       ? { items: items!.toSpliced(at, 1), ...(keys && { keys: keys.toSpliced(at, 1) }) }

@@ -3,6 +3,7 @@ import type { ErrorName } from '#kit/sql/error-codes';
 import { sqlError } from '#kit/sql/errors';
 import { type Value, booleanOf } from '#kit/sql/value';
 import { VALUE_BYTES_MAX } from '#sql/limits/value-size';
+import { spend } from '#sql/limits/work';
 import { UTF8MB4 } from '#sql/values/character-sets';
 import { toText } from '#sql/values/convert';
 import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from '#sql/values/json-text';
@@ -75,6 +76,7 @@ function extracted(json: Json, paths: readonly Path[], session: SessionContext):
     for (const item of select(json)) {
       parts.push(printJson(item));
       length += parts.at(-1)!.length;
+      spend(parts.at(-1)!.length);
       if (length > VALUE_BYTES_MAX) break;
     }
     if (length > VALUE_BYTES_MAX) break;
@@ -110,6 +112,7 @@ function contains(document: Json, candidate: Json): boolean {
 }
 
 function areEqual(left: string, right: string): boolean {
+  spend(1 + ((left.length + right.length) >> 3));
   if (left[0] === '"' || right[0] === '"') return left[0] === right[0] && unquoted(left) === unquoted(right);
   return left === right || (/[.eE]/.test(left + right) && Number(left) === Number(right));
 }

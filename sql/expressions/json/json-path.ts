@@ -1,4 +1,5 @@
 /** JSON paths, such as `$.items[0].name`. */
+import { spend } from '#sql/limits/work';
 import { type Json, parseJson, unquoted } from '#sql/values/json-text';
 
 /** One step of a path. It returns the values that it selects in a value. */
@@ -40,9 +41,17 @@ export function parsePath(text: string): Path | undefined {
     at += all.length;
   }
   return {
-    select: (json) => steps.reduce<readonly Json[]>((found, step) => found.flatMap(step), [json]),
+    select: (json) => steps.reduce<readonly Json[]>((found, step) => found.flatMap(charged(step)), [json]),
     hasWildcard,
     legs,
+  };
+}
+
+/** A wildcard can select a large part of the document, and each further step visits all of it. */
+function charged(step: Step): Step {
+  return (json) => {
+    spend(typeof json === 'string' ? 1 : 1 + (json.keys?.length ?? 0));
+    return step(json);
   };
 }
 

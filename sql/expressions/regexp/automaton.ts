@@ -2,21 +2,26 @@
  * Matches a pattern by following all paths of its automaton at once (Thompson, "Regular Expression Search Algorithm",
  * 1968). Each state is visited at most once per character, so the time is linear in the text, even for `(a+)+$`.
  */
-import { type Pattern, tooComplex } from '../like-pattern';
+import { spend } from '#sql/limits/work';
+
+import type { Pattern } from '../like-pattern';
 import { widthAt } from '../strings';
-import { type Atom, Atoms } from './atoms';
-import type { RegexpNode, RepeatNode } from './parse-regexp';
+import type { FoldedNode, RegexpNode, RepeatNode } from './regexp-node';
+
+/** The steps for building one state. */
+const BUILD_STEPS = 4;
 
 interface State {
-  readonly kind: 'character' | 'assertion' | 'choice' | 'match';
-  readonly atom: Atom | undefined;
+  /** Missing in a choice, which leads to all of its next states, and in the final state, which has none. */
+  readonly node: Extract<RegexpNode, { kind: 'character' | 'assertion' }> | undefined;
   readonly next: State[];
   /** The number of the latest round that has visited the state. There is one round per position. */
   round: number;
 }
 
-function state(kind: State['kind'], next: State[], atom?: Atom): State {
-  return { kind, atom, next, round: 0 };
+function state(next: State[], node?: State['node']): State {
+  spend(BUILD_STEPS);
+  return { node, next, round: 0 };
 }
 
 /**
@@ -31,6 +36,8 @@ export function countStates(node: RegexpNode): number {
     case 'sequence':
     case 'alternatives':
       return node.items.reduce((sum, item) => sum + countStates(item), 1);
+    case 'folded':
+      return node.length + node.spans.length;
     case 'capture':
       return countStates(node.body);
     case 'repeat':
@@ -43,36 +50,34 @@ export function countStates(node: RegexpNode): number {
 }
 
 export class Automaton implements Pattern {
-  private readonly atoms = new Atoms();
+  private readonly final = state([]);
   private readonly first: State;
   private round = 0;
 
   /** @param root a pattern for which `countStates` is finite */
-  constructor(
-    root: RegexpNode,
-    private readonly stepsMax: number,
-  ) {
-    this.first = this.compile(root, state('match', []));
+  constructor(root: RegexpNode) {
+    this.first = this.compile(root, this.final);
   }
 
-  /** @throws SqlError ER_REGEXP_TIME_OUT if the match needs too many steps */
   test(text: string): boolean {
-    // The first step at each position is free, so that a simple search works in a text of any length.
-    let stepsLeft = this.stepsMax + text.length;
     let here: State[] = [];
     let following: State[] = [];
     for (let position = 0; position <= text.length; position += widthAt(text, position)) {
       const round = ++this.round;
+      const codePoint = text.codePointAt(position);
+      let steps = 0;
       for (let current: State | undefined = this.first; current !== undefined; current = here.pop()) {
         if (current.round === round) continue;
+        if (current === this.final) return true;
         current.round = round;
-        if (--stepsLeft < 0) throw tooComplex('REGEXP');
-        const { kind, atom, next } = current;
-        if (kind === 'match') return true;
-        if (kind === 'choice') for (const option of next) here.push(option);
-        else if (kind === 'character' && position === text.length) continue;
-        else if (atom!(text, position)) (kind === 'character' ? following : here).push(next[0]!);
+        steps++;
+        const { node, next } = current;
+        if (node === undefined) for (const option of next) here.push(option);
+        else if (node.kind === 'assertion') {
+          if (node.holds(text, position)) here.push(next[0]!);
+        } else if (codePoint !== undefined && node.has(codePoint)) following.push(next[0]!);
       }
+      spend(steps);
       const emptied = here;
       here = following;
       following = emptied;
@@ -81,15 +86,18 @@ export class Automaton implements Pattern {
   }
 
   private compile(node: RegexpNode, next: State): State {
+    spend(1);
     switch (node.kind) {
       case 'character':
       case 'assertion':
-        return state(node.kind, [next], this.atoms.of(node));
+        return state([next], node);
+      case 'folded':
+        return this.folded(node, next);
       case 'sequence':
         return node.items.reduceRight((rest, item) => this.compile(item, rest), next);
       case 'alternatives': {
         const options = node.items.map((item) => this.compile(item, next));
-        return options.length === 1 ? options[0]! : state('choice', options);
+        return options.length === 1 ? options[0]! : state(options);
       }
       case 'capture':
         return this.compile(node.body, next);
@@ -102,12 +110,18 @@ export class Automaton implements Pattern {
     }
   }
 
+  private folded({ length, spans }: FoldedNode, next: State): State {
+    const states = [...Array.from({ length }, () => state([])), next];
+    for (const { from, to, character } of spans) states[from]!.next.push(this.compile(character, states[to]!));
+    return states[0]!;
+  }
+
   private repeat({ body, min, max }: RepeatNode, next: State): State {
     let start = next;
     if (max === Infinity) {
-      start = state('choice', [next]);
+      start = state([next]);
       start.next.push(this.compile(body, start));
-    } else for (let count = min; count < max; count++) start = state('choice', [next, this.compile(body, start)]);
+    } else for (let count = min; count < max; count++) start = state([next, this.compile(body, start)]);
     for (let count = 0; count < min; count++) start = this.compile(body, start);
     return start;
   }

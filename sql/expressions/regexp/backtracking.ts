@@ -2,22 +2,24 @@
  * A backtracking matcher that counts its steps. A pattern is compiled to a graph of steps. The alternatives that are
  * still open are on an explicit stack, so a long text cannot overflow the call stack.
  */
+import { spend } from '#sql/limits/work';
+
 import { type Pattern, tooComplex } from '../like-pattern';
 import { widthAt } from '../strings';
-import { type Atom, Atoms } from './atoms';
-import type { RegexpNode, RepeatNode } from './parse-regexp';
+import type { CharacterSet } from './character-sets';
+import type { FoldedNode, RegexpNode, RepeatNode } from './regexp-node';
 
 /** Matches one part of a pattern. @returns the next step, or the end of this path: whether it has matched */
 type Step = () => Step | boolean;
 
 /** The most numbers on the stack. This limits the memory of a match. */
 const STACK_MAX = 8_000_000;
-const SAME_BUT_FOR_CASE = /^(.)\1$/isu;
+/** The steps for compiling one node. */
+const BUILD_STEPS = 4;
 
 export class BacktrackingMatcher implements Pattern {
   private text = '';
   private position = 0;
-  private stepsLeft = 0;
   /** The bounds of the captured groups, and the state of the repetitions. -1 stands for no value. */
   private readonly registers: number[] = [];
   /** The first of the three registers of each group: its start, its end, and its start while it is being matched. */
@@ -26,21 +28,15 @@ export class BacktrackingMatcher implements Pattern {
   private readonly alternatives: Step[] = [];
   /** Pairs: an alternative and its position in the text, or the complement of a register and its earlier value. */
   private readonly stack: number[] = [];
-  private readonly atoms = new Atoms();
   private readonly first: Step;
 
-  constructor(
-    root: RegexpNode,
-    private readonly stepsMax: number,
-  ) {
+  constructor(root: RegexpNode) {
     this.first = this.compile(root, () => true, false);
   }
 
-  /** @throws SqlError ER_REGEXP_TIME_OUT if the match needs too many steps */
+  /** @throws SqlError ER_REGEXP_TIME_OUT if the match needs too much memory */
   test(text: string): boolean {
     this.text = text;
-    // The first step at each position is free, so that a simple search works in a text of any length.
-    this.stepsLeft = this.stepsMax + text.length;
     try {
       for (let start = 0; start <= text.length; start += widthAt(text, start)) {
         this.position = start;
@@ -60,7 +56,8 @@ export class BacktrackingMatcher implements Pattern {
     let step: Step | boolean = first;
     while (step !== true) {
       if (step !== false) {
-        if (--this.stepsLeft < 0 || stack.length > STACK_MAX) throw tooComplex('REGEXP');
+        spend(1);
+        if (stack.length > STACK_MAX) throw tooComplex('REGEXP');
         step = step();
       } else if (stack.length === base) return false;
       else {
@@ -81,7 +78,7 @@ export class BacktrackingMatcher implements Pattern {
     const { stack } = this;
     let kept = stack.length;
     if (!this.run(first)) return false;
-    this.stepsLeft -= (stack.length - kept) / 2;
+    spend((stack.length - kept) / 2);
     for (let i = kept; i < stack.length; i += 2) {
       if (stack[i]! >= 0) continue;
       stack[kept++] = stack[i]!;
@@ -115,13 +112,14 @@ export class BacktrackingMatcher implements Pattern {
 
   /** @param isBackward whether the node is matched from right to left, as in a lookbehind */
   private compile(node: RegexpNode, next: Step, isBackward: boolean): Step {
+    spend(BUILD_STEPS);
     switch (node.kind) {
       case 'character':
-        return this.character(this.atoms.of(node), next, isBackward);
-      case 'assertion': {
-        const atom = this.atoms.of(node);
-        return () => atom(this.text, this.position) && next;
-      }
+        return this.character(node.has, next, isBackward);
+      case 'assertion':
+        return () => node.holds(this.text, this.position) && next;
+      case 'folded':
+        return this.folded(node, next, isBackward);
       case 'sequence': {
         const lastFirst = isBackward ? node.items : node.items.toReversed();
         return lastFirst.reduce((rest, item) => this.compile(item, rest, isBackward), next);
@@ -152,14 +150,26 @@ export class BacktrackingMatcher implements Pattern {
     }
   }
 
-  private character(atom: Atom, next: Step, isBackward: boolean): Step {
+  private character(has: CharacterSet, next: Step, isBackward: boolean): Step {
     return () => {
       const { text, position } = this;
       const at = isBackward ? position - (widthAt(text, position - 2) === 2 ? 2 : 1) : position;
-      if (at < 0 || at >= text.length || !atom(text, at)) return false;
+      if (at < 0 || at >= text.length || !has(text.codePointAt(at)!)) return false;
       this.position = isBackward ? at : at + widthAt(text, at);
       return next;
     };
+  }
+
+  private folded({ length, spans }: FoldedNode, next: Step, isBackward: boolean): Step {
+    // The step at each position of the literal text. A span is compiled after all spans that can follow it.
+    const steps = new Map([[isBackward ? 0 : length, next]]);
+    for (const { from, to, character } of isBackward ? spans : spans.toReversed()) {
+      const [start, end] = isBackward ? [to, from] : [from, to];
+      const step = this.compile(character, steps.get(end)!, isBackward);
+      const other = steps.get(start);
+      steps.set(start, other === undefined ? step : this.either(step, other));
+    }
+    return steps.get(isBackward ? length : 0)!;
   }
 
   private capture({ group, body }: RegexpNode & { kind: 'capture' }, next: Step, isBackward: boolean): Step {
@@ -181,18 +191,12 @@ export class BacktrackingMatcher implements Pattern {
   private backreference(node: RegexpNode & { kind: 'backreference' }, next: Step, isBackward: boolean): Step {
     const register = this.groupRegisters(node.group);
     return () => {
-      const { text, registers } = this;
-      const start = registers[register]!;
-      const length = registers[register + 1]! - start;
-      const at = isBackward ? this.position - length : this.position;
-      if (start < 0 || at < 0 || at + length > text.length) return false;
-      for (let i = 0; i < length; i += widthAt(text, start + i)) {
-        const [left, right] = [text.codePointAt(start + i)!, text.codePointAt(at + i)!];
-        if (left !== right && !(node.ignoresCase && SAME_BUT_FOR_CASE.test(String.fromCodePoint(left, right))))
-          return false;
-        this.stepsLeft--;
-      }
-      this.position = isBackward ? at : at + length;
+      const start = this.registers[register]!;
+      const end = this.registers[register + 1]!;
+      const at = isBackward ? this.position - (end - start) : this.position;
+      const after = start < 0 || at < 0 ? -1 : endOfCopy(this.text, start, end, at, node.fold);
+      if (after < 0) return false;
+      this.position = isBackward ? at : after;
       return next;
     };
   }
@@ -218,4 +222,27 @@ export class BacktrackingMatcher implements Pattern {
       return decide();
     };
   }
+}
+
+/** Compares the folded text from `start` to `end` with the one at `at`. @returns where the copy ends, or -1 */
+function endOfCopy(text: string, start: number, end: number, at: number, fold: (codePoint: number) => string): number {
+  let [original, copy] = [start, at];
+  // The folded characters of each side that are not compared yet.
+  let [expected, found] = ['', ''];
+  while (original < end || expected !== '') {
+    spend(1);
+    if (expected === '') {
+      expected = fold(text.codePointAt(original)!);
+      original += widthAt(text, original);
+    }
+    if (found === '') {
+      if (copy >= text.length) return -1;
+      found = fold(text.codePointAt(copy)!);
+      copy += widthAt(text, copy);
+    }
+    if (expected[0] !== found[0]) return -1;
+    expected = expected.slice(1);
+    found = found.slice(1);
+  }
+  return found === '' ? copy : -1;
 }
