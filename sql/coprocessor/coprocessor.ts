@@ -44,10 +44,12 @@ async function compute(computation: Computation, account: MemoryAccount, slices:
   const nowMs = (): number => runtime?.now() ?? 0;
   const endMs = nowMs() + REQUEST_MS_MAX;
   try {
-    const scan = await slices.run(runtime, () => budget.run((bytes) => decodeScan(bytes, new HeldValues(account)), data));
+    const scan = await slices.run(runtime, () =>
+      budget.run((bytes) => decodeScan(bytes, new HeldValues(account)), data),
+    );
     const run = new ScanRun(scan, maxRows, new MemoryBudget(undefined, account));
     for await (const batch of entries)
-      for (let next = 0; next < batch.length; ) {
+      for (let next = 0; next < batch.length;) {
         const part = await slices.run(runtime, (isDue): Computed | undefined => {
           let isFull: boolean;
           do isFull = budget.run(run.take, batch[next++]!);

@@ -1,6 +1,7 @@
 import { sqlError, unsupported } from '#kit/sql/errors';
 import { type Value, booleanOf } from '#kit/sql/value';
-import type { Collation } from '#sql/values/collations';
+import { decodeLatin1 } from '#sql/values/character-sets';
+import { BINARY_COLLATION, type Collation } from '#sql/values/collations';
 import { toText } from '#sql/values/convert';
 import { DOUBLE, isString, isTemporal } from '#sql/values/sql-type';
 
@@ -18,7 +19,7 @@ import {
 import { BOOLEAN } from './integer-types';
 import { type Pattern, likePattern } from './like-pattern';
 import { icuPattern, regexpPattern } from './regexp/regexp-pattern';
-import { stringForm } from './strings';
+import { bytesOfUnits, stringForm } from './strings';
 
 /** An operand that is used as a condition. `toBoolean` does not know the type, so strings and dates become numbers. */
 export function asCondition(operand: Expression, session: SessionContext): Expression {
@@ -94,9 +95,16 @@ export function regexpLike([operand, pattern, given]: readonly Expression[], ses
   if (!/^[cimnu]*$/.test(flags)) throw sqlError('ER_WRONG_ARGUMENTS', 'Incorrect arguments to regexp_like');
   const modes = Array.from(new Set(flags), (flag) => ICU_FLAGS[flag] ?? '').join('');
   const lastCase = flags.replace(/[^ci]/g, '').at(-1);
-  return matched('regexp_like', [operand!, pattern!], session, (text, collation) => {
+  const operands = [operand!, pattern!] as const;
+  const kinds = operands.filter(({ isParameter }) => isParameter !== true).map(({ type }) => type.kind);
+  if (kinds.includes('binary') && kinds.includes('text')) throw unsupported('REGEXP_LIKE of bytes with a text');
+  return matched('regexp_like', operands, session, (source, collation) => {
     const ignoresCase = lastCase === undefined ? !collation.isCaseSensitive : lastCase === 'i';
-    return icuPattern(text, ignoresCase ? `i${modes}` : modes);
+    const active = ignoresCase ? `i${modes}` : modes;
+    if (collation !== BINARY_COLLATION) return icuPattern(source, active);
+    // MySQL reads bytes as characters of latin1.
+    const ofBytes = icuPattern(decodeLatin1(bytesOfUnits(source)), active);
+    return { test: (units) => ofBytes.test(decodeLatin1(bytesOfUnits(units))) };
   });
 }
 

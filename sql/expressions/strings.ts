@@ -91,7 +91,7 @@ export function textOfUnits(units: Uint8Array | Uint16Array): string {
   return text;
 }
 
-function bytesOfUnits(text: string): Uint8Array {
+export function bytesOfUnits(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length);
   for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
   return bytes;

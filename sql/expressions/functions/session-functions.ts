@@ -21,7 +21,10 @@ function fact(type: SqlType, read: (session: SessionContext) => Value): SqlFunct
 
 /** Defines a non-deterministic function, which is evaluated again for each row. */
 function changing(type: SqlType, evaluate: () => Value): SqlFunction {
-  return { count: [0, 0], call: () => ({ type, evaluate: checkpoint(evaluate), uses: 0, isConstant: false, subqueries: [] }) };
+  return {
+    count: [0, 0],
+    call: () => ({ type, evaluate: checkpoint(evaluate), uses: 0, isConstant: false, subqueries: [] }),
+  };
 }
 
 /**

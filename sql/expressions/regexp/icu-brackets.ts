@@ -75,7 +75,7 @@ export abstract class IcuClassParser extends RegexpParser {
     this.skipSpaces();
     if (this.accept(/--|&&/y)) throw invalidRegexp('an operator at the start of a class');
     const operands = [this.members()];
-    for (let operator; (operator = this.accept(/--|&&/y)?.[0]); ) {
+    for (let operator; (operator = this.accept(/--|&&/y)?.[0]);) {
       this.skipSpaces();
       if (this.accept(/\]/y)) throw invalidRegexp('an operator at the end of a class');
       const operand = this.members();

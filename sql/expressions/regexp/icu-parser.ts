@@ -124,7 +124,7 @@ export class IcuParser extends IcuClassParser {
   /** A further digit belongs to the number only while the number is less than that of the groups so far. */
   private groupNumber(): number {
     let number = 0;
-    for (let digit; (digit = this.accept(/\d/y)); ) {
+    for (let digit; (digit = this.accept(/\d/y));) {
       number = number * 10 + Number(digit[0]);
       if (number >= this.groups) break;
     }

@@ -6,7 +6,15 @@ import { inAnyCase, literalSet, simpleFold } from './case-folding';
 import { ANY, type CharacterSet, type Range, complement, inRanges, union } from './character-sets';
 import { escapedClass, posixClass } from './pcre-classes';
 import { type RegexpNode, assertionOf, codePointBefore, oneOf } from './regexp-node';
-import { NotPcre, QUANTIFIER, RegexpParser, checkedCodePoint, checkedRange, invalidRegexp, lineBreak } from './regexp-parser';
+import {
+  NotPcre,
+  QUANTIFIER,
+  RegexpParser,
+  checkedCodePoint,
+  checkedRange,
+  invalidRegexp,
+  lineBreak,
+} from './regexp-parser';
 
 const ASSERTIONS: Readonly<Record<string, RegExp>> = {
   '^': /^/y,

@@ -9,7 +9,7 @@ import { type RegexpNode, crlfOr } from './regexp-node';
 const NESTING_MAX = 250;
 const COUNT_MAX = 65_535;
 /** The steps for trying one rule of the syntax. */
-const RULE_STEPS = 2;
+const RULE_STEPS = 5;
 
 /** Its groups are: `*`, `+` or `?`; the two numbers in braces; and the mode, `?` or `+`. */
 export const QUANTIFIER = /(?:([*+?])|\{(\d+)(?:,(\d*))?\})([?+]?)/y;
