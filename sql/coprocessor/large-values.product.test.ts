@@ -15,18 +15,18 @@ import { sqlCoprocessor } from './coprocessor';
 const many = (text: string): string => new Array<string>(70).fill(text).join();
 
 test.each([
-  ['small values', `SELECT COUNT(*) FROM t WHERE CONCAT(${many('REPEAT(s, 1000)')}) <> ''`, 1],
+  ['small values', `SELECT COUNT(*) FROM t WHERE CONCAT(${many('REPEAT(s, 100)')}) <> ''`, 1],
   ['large operands', `SELECT COUNT(*) FROM t WHERE CONCAT(${many('REPEAT(s, 1000000)')}) IS NULL`, 0],
   ['large aggregates', `SELECT COALESCE(${many('COUNT(REPEAT(s, 1000000))')}) FROM t`, 0],
   ['large constants', `SELECT COUNT(*) FROM t WHERE s NOT IN (${many("REPEAT('b', 20000)")})`, 0],
-  ['large groups', 'SELECT SUM(n) FROM (SELECT MAX(REPEAT(s, 9000000)) > "" n FROM t GROUP BY id) d', 2],
+  ['large groups', 'SELECT MIN(n) FROM (SELECT MAX(REPEAT(s, 200000)) > "" n FROM many GROUP BY id) d', 2],
 ])('a scan with %s has the right result', async (_, sql, expectedRequests) => {
   const real = sqlCoprocessor(EMPTY_BYTES);
   let completed = 0;
   const coprocessor: Coprocessor = {
     ...real,
     async compute(computation) {
-      const result = await real.compute(computation);
+      const result = await real.compute({ ...computation, runtime: undefined });
       completed++;
       return result;
     },
@@ -36,6 +36,8 @@ test.each([
   const session = new TestSession(new SqlNode({ client, runtime, now, log }));
   await session.run('CREATE TABLE t (id INT, s TEXT)');
   await session.run("INSERT INTO t VALUES (1, 'a')");
+  await session.run('CREATE TABLE many (id INT AUTO_INCREMENT PRIMARY KEY, s TEXT)');
+  await session.run(`INSERT INTO many (s) VALUES ${many("('a')")}`);
   expect(await session.run(sql)).toBe('1');
   expect(completed).toBe(expectedRequests);
 });

@@ -10,7 +10,7 @@ import type { HeldValues } from '#sql/limits/held-values';
 import { spend, stepsToRead } from '#sql/limits/work';
 import { largeValueBytes } from '#sql/values/memory-size';
 import { Decimal } from '#kit/sql/decimal';
-import type { SqlType } from '#sql/values/sql-type';
+import { type SqlType, isString } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
 export type PortableExpression =
@@ -117,6 +117,8 @@ const SHORT_STEPS_MAX = 256;
 export function fromPortable(portable: PortableExpression, heldValues: HeldValues, reads = 1): Expression {
   spend(BUILD_STEPS);
   const expression = rebuild(portable, heldValues);
+  // Reading a number or a date is a fixed part of the operation's own step.
+  if (!('operation' in portable) && !isString(expression.type)) return expression;
   const { evaluate } = expression;
   const charged = (row: Row): Value => {
     const value = evaluate(row);

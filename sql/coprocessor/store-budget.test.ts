@@ -55,6 +55,7 @@ test.each([
   ['compiling a pattern', where(`s REGEXP '[${'\\\\v'.repeat(40_000)}a]'`)],
   ['compiling short patterns', where(list(10, "s NOT REGEXP '(b{100}){200}#'", ' AND '))],
   ['LIKE', where(`body NOT LIKE '%${'я_'.repeat(50)}b%'`)],
+  ['compiling LIKE', where(`s NOT LIKE '${'%b'.repeat(20_000)}'`)],
   ['REPEAT', where('LENGTH(REPEAT(s, 1000000)) > 0')],
   ['REPLACE', where("LENGTH(REPLACE(body, 'я', REPEAT('b', 50))) > 0")],
   ['nested functions', where(`${'UPPER('.repeat(40)}body${')'.repeat(40)} <> ''`)],

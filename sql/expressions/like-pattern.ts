@@ -12,9 +12,11 @@ export interface Pattern {
 /** A part of a pattern between two `%`: the literal texts, with a `_` between each two of them. */
 type Segment = readonly string[];
 
-/** A match cannot be interrupted, so its work is limited. Only patterns with both `%` and `_` can reach the limit. */
+/** A SQL server cannot pause within a match, so its work is limited. Only `%` with `_` can reach the limit. */
 const STEPS_MAX = 20_000_000;
 const WILDCARDS_MAX = 100_000;
+/** The steps for preparing the literal text after a wildcard. */
+const LITERAL_STEPS = 30;
 
 export function tooComplex(operator: string): SqlError {
   return sqlError('ER_REGEXP_TIME_OUT', `The pattern of ${operator} needs too many steps for this text: simplify it`);
@@ -77,6 +79,7 @@ function segmentsOf(pattern: string, escape: string): readonly Segment[] {
   for (let i = 0; i < pattern.length; i++) {
     const isEscape = escape !== '' && pattern.startsWith(escape, i) && i + escape.length < pattern.length;
     if (!isEscape && pattern[i] !== '%' && pattern[i] !== '_') continue;
+    spend(isEscape ? 1 : LITERAL_STEPS);
     flush(i);
     start = i + (isEscape ? escape.length : 1);
     if (isEscape) i = start;

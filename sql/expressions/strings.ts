@@ -4,6 +4,7 @@
  */
 import { sqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
+import { spend } from '#sql/limits/work';
 import { UTF8MB4 } from '#sql/values/character-sets';
 import { stringComparisonType, stringTypeOf, illegalMixErrorName } from '#sql/values/coercibility';
 import { BINARY_COLLATION, type Collation, collationOf } from '#sql/values/collations';
@@ -141,6 +142,9 @@ export function searchFor(part: string): (text: string, from: number) => number 
   };
 }
 
+/** The steps for looking up a character in a collation for the first time. */
+const NEW_CHARACTER_STEPS = 20;
+
 /**
  * Like `indexOf`, by a collation. As in MariaDB, a match has the same weights and the same number of bytes as the part.
  * So `ß` is found in `ss`, but `a` is not found in `ä`.
@@ -154,8 +158,10 @@ export function findByCollation(text: string, part: string, from: number, collat
   const advance = (position: { offset: number; bytes: number; weights: number }): void => {
     const codePoint = text.codePointAt(position.offset)!;
     const character = String.fromCodePoint(codePoint);
-    if (!sizes.has(codePoint))
+    if (!sizes.has(codePoint)) {
+      spend(NEW_CHARACTER_STEPS);
       sizes.set(codePoint, { bytes: characterSet.encode(character).length, weights: weights(character).length });
+    }
     position.offset += character.length;
     position.bytes += sizes.get(codePoint)!.bytes;
     position.weights += sizes.get(codePoint)!.weights;
@@ -177,6 +183,7 @@ export function collationNormalizer({ isCaseSensitive, weights }: Collation): (t
   const byWeights = new Map<string, number>();
   const byCodePoint = new Map<number, number>();
   const representative = (codePoint: number): number => {
+    spend(NEW_CHARACTER_STEPS);
     const character = String.fromCodePoint(codePoint);
     // A text must not grow, so a character of one code unit is never represented by one of two.
     const key = `${character.length}${weights(character)}`;

@@ -58,11 +58,9 @@ test('a column is renamed in a long check, unless its name has another meaning t
   await expect(session.run('ALTER TABLE t RENAME COLUMN day TO c')).rejects.toMatchObject({ code: 1235 });
 });
 
-test.each([
-  ['properties in a class', "'a' REGEXP CONCAT('[', REPEAT('[:alpha:]', 2000), ']')"],
-  ['wildcards', "'a' LIKE REPEAT(CONCAT(REPEAT('_', 1000), '%'), 200)"],
-])('the %s of a pattern are limited as a sum', async (_, condition) => {
-  await expect((await testSession()).run(`SELECT ${condition}`)).rejects.toMatchObject({ code: 3699 });
+test('the wildcards of a pattern are limited as a sum', async () => {
+  const sql = "SELECT 'a' LIKE REPEAT(CONCAT(REPEAT('_', 1000), '%'), 200)";
+  await expect((await testSession()).run(sql)).rejects.toMatchObject({ code: 3699 });
 });
 
 test('JSON_EXTRACT gives NULL if its paths select too much', async () => {

@@ -123,6 +123,9 @@ export abstract class IcuClassParser extends RegexpParser {
       if (++this.shortOperatorCount > SHORT_OPERATORS_MAX) throw invalidRegexp('too many operators in classes');
       const operand = charged(this.propertyOrBrackets()!);
       const result = intersection([setOf(members), operator === '-' ? complement(operand) : operand]);
+      // ICU would add such a member to the right operand.
+      if (this.accept(/\\[dhpsvw]|([-&])(?!\1|\[)/iy))
+        throw unsupported('this member after a single - or & in a class');
       members.ranges.length = 0;
       members.classes.splice(0, Infinity, result);
     }
