@@ -65,13 +65,13 @@ export function intersection(sets: readonly CharacterSet[]): CharacterSet {
 }
 
 /** A matcher's step includes this many tests of sets. */
-const FREE_TESTS = 4;
+export const TESTS_PER_STEP = 4;
 
 function combined(quantifier: 'some' | 'every', sets: readonly CharacterSet[]): CharacterSet {
   const different = [...new Set(sets)];
   if (different.length === 1) return different[0]!;
   return (codePoint) => {
-    if (different.length > FREE_TESTS) spend(different.length / FREE_TESTS);
+    if (different.length > TESTS_PER_STEP) spend(different.length / TESTS_PER_STEP);
     return different[quantifier]((has) => has(codePoint));
   };
 }

@@ -3,7 +3,15 @@ import { unsupported } from '#kit/sql/errors';
 import { spend } from '#sql/limits/work';
 
 import { inAnyCase } from './case-folding';
-import { type CharacterSet, type Range, complement, inRanges, intersection, union } from './character-sets';
+import {
+  type CharacterSet,
+  type Range,
+  TESTS_PER_STEP,
+  complement,
+  inRanges,
+  intersection,
+  union,
+} from './character-sets';
 import { escapedClass, property } from './icu-classes';
 import { RegexpParser, checkedCodePoint, checkedRange, invalidRegexp } from './regexp-parser';
 
@@ -139,7 +147,7 @@ function setOf({ ranges, classes }: Members): CharacterSet {
 /** If case is ignored, each level of nested classes multiplies the tests. */
 function charged(has: CharacterSet): CharacterSet {
   return (codePoint) => {
-    spend(1);
+    spend(1 / TESTS_PER_STEP);
     return has(codePoint);
   };
 }
