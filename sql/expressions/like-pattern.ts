@@ -1,5 +1,6 @@
 /** The patterns of `LIKE`: `%` stands for any text, and `_` for one character. */
 import { type SqlError, sqlError } from '#kit/sql/errors';
+import { spend } from '#sql/limits/work';
 import { CODE_POINT_COLLATION, type Collation } from '#sql/values/collations';
 
 import { characterCount, collationNormalizer, searchFor, widthAt } from './strings';
@@ -11,9 +12,11 @@ export interface Pattern {
 /** A part of a pattern between two `%`: the literal texts, with a `_` between each two of them. */
 type Segment = readonly string[];
 
-/** A match cannot be interrupted, so its work is limited. Only patterns with both `%` and `_` can reach the limit. */
+/** A SQL server cannot pause within a match, so its work is limited. Only `%` with `_` can reach the limit. */
 const STEPS_MAX = 20_000_000;
 const WILDCARDS_MAX = 100_000;
+/** The steps for preparing the literal text after a wildcard. */
+const LITERAL_STEPS = 30;
 
 export function tooComplex(operator: string): SqlError {
   return sqlError('ER_REGEXP_TIME_OUT', `The pattern of ${operator} needs too many steps for this text: simplify it`);
@@ -39,7 +42,9 @@ export function likePattern(pattern: string, escape: string, collation: Collatio
           start = searches[i]!(text, start + 1);
           if (start < 0 || start + sizes[i]! > text.length) return false;
           at = isInsideCharacter(text, start) ? -1 : endOfMatch(text, start, middle[i]!);
-          if (at < 0 && (steps += sizes[i]!) > STEPS_MAX) throw tooComplex('LIKE');
+          if (at >= 0) break;
+          spend(sizes[i]!);
+          if ((steps += sizes[i]!) > STEPS_MAX) throw tooComplex('LIKE');
         } while (at < 0);
       }
       let start = text.length;
@@ -74,6 +79,7 @@ function segmentsOf(pattern: string, escape: string): readonly Segment[] {
   for (let i = 0; i < pattern.length; i++) {
     const isEscape = escape !== '' && pattern.startsWith(escape, i) && i + escape.length < pattern.length;
     if (!isEscape && pattern[i] !== '%' && pattern[i] !== '_') continue;
+    spend(isEscape ? 1 : LITERAL_STEPS);
     flush(i);
     start = i + (isEscape ? escape.length : 1);
     if (isEscape) i = start;
