@@ -319,7 +319,7 @@ test('a solution cannot read the source of a function', async () => {
     class Hidden { static run() { return 'SECRET'; } }
     const ways = [String, (f) => f + '', (f) => run.toString.call(f), (f) => [f].join(), (f) => f.toLocaleString()];
     ways.push((f) => format('%s %o', f, f), inspect, (f) => assert.equal(f, 1), (f) => assert.fail(f));
-    // V8 quotes the first 111 characters of a function in its own errors, and we cannot change that.
+    // V8 quotes the first 111 characters of a function in its own errors. Only assumed code is protected from that.
     const texts = [...[hidden, Hidden].flatMap((f) => ways.map((way) => () => way(f))), () => structuredClone(hidden)];
     const shown = texts.map((read) => { try { return read(); } catch (error) { return error.stack; } });
     assert.deepEqual(shown.flatMap((text, i) => (text.includes('SECRET') ? i : [])), []);

@@ -109,6 +109,14 @@ test('a helper file is named, and a part of the reference that the solution only
   expect(lines.filter((line) => line?.startsWith('reference/'))).toEqual([]);
 });
 
+test('no error shows a solution the source of a part that it assumes', async () => {
+  const printing = `
+    for (const each of Object.values(require('#labs/lab2b/handle-readies')))
+      try { Symbol.keyFor(each); } catch (error) { console.log(error.message.replace(/\\s+/g, ' ')); }`;
+  const trace = await watchedTrace('lab2aa/one-vote', changedElection('  state.votes.clear();', `${printing}$&`));
+  expect(first(trace, 'output')?.line).toMatch(/^(?:async|function) \.\.\.<omitted>\.\.\. } is not a symbol$/);
+});
+
 test('the caller of a helper that decides nothing is named instead of the helper', async () => {
   const trace = await watchedTrace('lab2b/follower-refuses', sendingThrough('messages.push(message);'));
   expect(first(trace, 'send', { type: 'append response' })).toMatchObject({ by: 'campaign' });

@@ -117,7 +117,7 @@ export class CheckedSolution {
     // This also refuses the globals that a solution may not use.
     const plain = compileModule(options);
     if (!options.restricted) return plain;
-    const { file, source } = options;
+    const { file, source, isAssumed } = options;
     const [folder] = Object.entries(this.folders).find(([, path]) => file.startsWith(path + sep)) ?? [];
     const contracts = this.contractsFor(folder, file);
     const code = toJavaScript(file, source);
@@ -157,7 +157,13 @@ export class CheckedSolution {
       started: record ?? ((offset) => this.monitor.started(file, offset)),
     } satisfies Hooks);
     const body = instrument(code, Object.keys(contracts), isRecorded ? { countsCalls: true } : this.options);
-    const { run } = wrapModule({ file, code: body, parameters: plain.parameters, variables: { [HOOKS]: hooks } });
+    const { run } = wrapModule({
+      file,
+      isAssumed,
+      code: body,
+      parameters: plain.parameters,
+      variables: { [HOOKS]: hooks },
+    });
     return {
       ...plain,
       run: (exports, require, module, ...capabilities) => {

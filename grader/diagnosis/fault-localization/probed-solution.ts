@@ -89,12 +89,18 @@ export class ProbedSolution {
   private compile(options: CompileOptions): CompiledModule {
     // This also refuses the globals that a solution may not use.
     const plain = compileModule(options);
-    const { file, source, restricted } = options;
+    const { file, source, restricted, isAssumed } = options;
     if (!restricted) return plain;
     const [folder = this.probed] = Object.entries(this.folders).find(([, path]) => file.startsWith(path + sep)) ?? [];
     if (folder !== this.probed) return plain;
     const code = instrument(toJavaScript(file, source), plain.lines, this.probes);
-    const { run } = wrapModule({ file, code, parameters: plain.parameters, variables: { [PROBES]: this.calls } });
+    const { run } = wrapModule({
+      file,
+      isAssumed,
+      code,
+      parameters: plain.parameters,
+      variables: { [PROBES]: this.calls },
+    });
     return { ...plain, run };
   }
 }

@@ -11,6 +11,7 @@ import { loadTool } from '#harness/workers/loader/load-tool';
 import { doesNotCompile } from '#harness/workers/loader/solution-error';
 import { cached, keepValuesIn } from '#harness/workers/loader/source-cache';
 import type * as TranspileFile from '#harness/workers/loader/transpile';
+import type * as UnquotableFile from '#harness/workers/loader/unquotable';
 
 /**
  * Compiles TypeScript in Node, runs the result, and maps positions in the compiled code back to the source.
@@ -34,12 +35,24 @@ const compiledCode = new Map<string, string>();
 /** Whether a file was evaluated with another source map since a stack was last formatted. */
 let hasNewMaps = false;
 
-/** Evaluates an expression. Stack traces attribute it to `file`. */
-export function evaluate(file: string, expression: string): unknown {
+/**
+ * Evaluates an expression. Stack traces attribute it to `file`.
+ * @param isSecret whether no error may quote the text
+ */
+export function evaluate(file: string, text: string, isSecret = false): unknown {
+  const expression = isSecret
+    ? cached('unquotable', file, text, () => loadUnquotable().unquotable(text, inlineMapOf(text)))
+    : text;
   const before = compiledCode.get(file);
   hasNewMaps ||= before !== undefined && inlineMapOf(before) !== inlineMapOf(expression);
   compiledCode.set(file, expression);
   return new Script(expression, { filename: file }).runInThisContext() as unknown;
+}
+
+/** Loads the rewriting only if a file has changed, because its parser takes long to load. */
+function loadUnquotable(): typeof UnquotableFile {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports
+  return loadTool(() => require('#harness/workers/loader/unquotable') as typeof UnquotableFile);
 }
 
 /**

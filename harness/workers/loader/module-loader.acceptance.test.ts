@@ -159,8 +159,10 @@ test('a file is compiled once per process, so the loader of each part uses the o
     source: 'export const one: number = 1;',
     parameterNames: ['exports'],
     restricted: true,
+    isAssumed: false,
   };
   expect(compileModule(options)).toBe(compileModule({ ...options }));
+  expect(compileModule(options)).not.toBe(compileModule({ ...options, isAssumed: true }));
   expect(compileModule(options)).not.toBe(compileModule({ ...options, file: '/other/lab1/one.ts' }));
 });
 

@@ -34,6 +34,8 @@ export interface ModuleText {
   readonly source: string;
   /** The import name of given code, such as `#cluster/raft-node`; `undefined` for a file of the solution. */
   readonly givenName: string | undefined;
+  /** See `CompileOptions`. */
+  readonly isAssumed: boolean;
 }
 
 interface CompiledText extends ModuleText {
@@ -92,10 +94,11 @@ export class ModuleResolver {
       const name = this.resolver.importName(file);
       const { compile = compileModule } = this.options;
       const isGiven = !this.resolver.isOfSolution(file);
-      const plain = compile({ file, source, parameterNames: PARAMETERS, restricted: !isGiven });
-      if (!isGiven && !this.resolver.isAssumed(file)) this.authored.set(file, plain.lines);
+      const isAssumed = this.resolver.isAssumed(file);
+      const plain = compile({ file, source, parameterNames: PARAMETERS, restricted: !isGiven, isAssumed });
+      if (!isGiven && !isAssumed) this.authored.set(file, plain.lines);
       const run = this.options.hasPlainExports === true ? withPlainExports(source, plain.run) : plain.run;
-      compiled = { file, source, givenName: isGiven ? name : undefined, run, parameters: plain.parameters };
+      compiled = { file, source, isAssumed, givenName: isGiven ? name : undefined, run, parameters: plain.parameters };
       this.compiled.set(file, compiled);
     }
     return compiled;

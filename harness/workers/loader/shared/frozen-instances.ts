@@ -24,7 +24,10 @@ interface SharedInstance {
 }
 
 /** The instances of each file's last text. Each graded part has its own loader, but most imports are the same. */
-const instances = new Map<string, { readonly source: string; readonly known: readonly SharedInstance[] }>();
+const instances = new Map<
+  string,
+  Pick<ModuleText, 'source' | 'isAssumed'> & { readonly known: readonly SharedInstance[] }
+>();
 
 /** A process that grades the zoo loads many solutions. It forgets the oldest files and instances beyond these. */
 const [MAX_FILES, MAX_INSTANCES] = [1_000, 8];
@@ -36,19 +39,19 @@ export function frozenInstance(
   imported: readonly unknown[],
   listener: InstanceListener,
 ): object {
-  const { file, source } = module;
+  const { file, source, isAssumed } = module;
   const last = instances.get(file);
-  const known = last?.source === source ? last.known : [];
+  const known = last?.source === source && last.isAssumed === isAssumed ? last.known : [];
   const same = known.find((instance) => instance.imported.every((each, i) => each === imported[i]));
   if (same !== undefined) return same.exports;
   const exports = instantiate(module, state, imported, listener);
-  instances.set(file, { source, known: [...known, { imported, exports }].slice(-MAX_INSTANCES) });
+  instances.set(file, { source, isAssumed, known: [...known, { imported, exports }].slice(-MAX_INSTANCES) });
   if (instances.size > MAX_FILES) instances.delete(instances.keys().next().value!);
   return exports;
 }
 
 function instantiate(
-  { file, source, givenName }: ModuleText,
+  { file, source, givenName, isAssumed }: ModuleText,
   { imports, names }: ModuleState,
   imported: readonly unknown[],
   listener: InstanceListener,
@@ -58,6 +61,7 @@ function instantiate(
   const globals = Object.entries(capabilities).filter(([name]) => !names.includes(name));
   const { run: topLevel } = wrapModule({
     file,
+    isAssumed,
     code: `_report(() => [${names.join()}]);${toJavaScript(file, source)}`,
     parameters: ['exports', 'require', '_report', ...globals.map(([name]) => name)],
   });
