@@ -32,6 +32,8 @@ function start(words) {
     if (isInstalled) checkBuild(ROOT);
     // `update` installs the right TypeKV itself.
     if (words[0] !== 'update') require('#harness/typescript/pending-install').warnAboutPendingInstall(ROOT);
+    const problem = isInstalled ? require('#harness/typescript/module-type').moduleTypeProblem(ROOT) : undefined;
+    if (problem !== undefined) console.error(`Warning: ${problem}`);
     // People wait for `kv`, so it runs as one compiled file.
     const kv = words[0] === 'kv' ? compiledKv(isInstalled) : undefined;
     if (kv !== undefined) {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import { checkBuild, checkPackages, howToReinstall } from '#harness/typescript/installation';
+import { moduleTypeProblem } from '#harness/typescript/module-type';
 import { pendingInstall } from '#harness/typescript/pending-install';
 import { findProject, isInstalled } from '#harness/typescript/project';
 
@@ -73,4 +74,14 @@ test.each([
   write(`node_modules/${record}`, line);
   expect(pendingWith(NEW)).toMatchObject({ manager, archive: 'typekv-1.0.0-bb.tgz' });
   for (const good of [OLD, OLD.replace(':', ':./'), 'file:../typekv.tgz']) expect(pendingWith(good)).toBeUndefined();
+});
+
+test.each([
+  [{ type: 'module', imports: { '#labs/*': './labs/*.ts' } }, expect.stringMatching(/^Remove "type": "module" from /)],
+  [{ type: 'commonjs', imports: { '#labs/*': './labs/*.ts' } }, undefined],
+  [{ type: 'module' }, undefined],
+])('only a project with labs must not be an ES module: %j', (settings, problem) => {
+  write('node_modules/typekv/package.json', '{}');
+  write('package.json', JSON.stringify(settings));
+  expect(moduleTypeProblem(join(folder, 'node_modules', 'typekv'))).toEqual(problem);
 });

@@ -3,7 +3,7 @@
 const { readFileSync } = require('node:fs');
 const { join, sep } = require('node:path');
 
-const { findProject } = require('./project.js');
+const { findProject, readPackageFile } = require('./project.js');
 
 /** The archive in a project. Its name has a hash of its content, so it also tells the editions of a version apart. */
 const ARCHIVE = /(?<=file:(?:\.\/)?\.typekv[\\/]+)typekv-[\w.-]+\.tgz/;
@@ -23,10 +23,7 @@ function pendingInstall(root) {
   try {
     const project = findProject(root);
     if (project === undefined) return undefined;
-    // The decoder drops a byte-order mark.
-    /** @type {{ dependencies?: { typekv?: string } }} */
-    const { dependencies } = JSON.parse(new TextDecoder().decode(readFileSync(join(project, 'package.json'))));
-    const [archive] = ARCHIVE.exec(dependencies?.typekv ?? '') ?? [];
+    const [archive] = ARCHIVE.exec(readPackageFile(project)?.dependencies?.typekv ?? '') ?? [];
     if (archive === undefined) return undefined;
     const record = readFileSync(join(project, 'node_modules', RECORDS[manager]), 'utf8');
     return ARCHIVE.test(record) && !record.includes(archive) ? { project, archive, manager } : undefined;

@@ -3,7 +3,7 @@
  * Decides whether TypeKV is a checkout or a package, and which project has installed it. Node follows links, so the
  * path of a package can end in `node_modules.nosync/typekv`, or lie outside of its project.
  */
-const { existsSync, realpathSync } = require('node:fs');
+const { existsSync, readFileSync, realpathSync } = require('node:fs');
 const { dirname, join, resolve, sep } = require('node:path');
 
 /**
@@ -34,6 +34,20 @@ function findProject(root, starts = ['.', dirname(process.argv[1] ?? '.')]) {
 }
 
 /**
+ * @param {string} project
+ * @returns {{ type?: string, imports?: Record<string, unknown>, dependencies?: { typekv?: string } } | undefined}
+ *   `undefined` if the file is missing or damaged. A command that needs it reports that
+ */
+function readPackageFile(project) {
+  try {
+    // The decoder drops a byte-order mark.
+    return JSON.parse(new TextDecoder().decode(readFileSync(join(project, 'package.json'))));
+  } catch {
+    return undefined;
+  }
+}
+
+/**
  * A folder and those around it, the nearest first.
  * @param {string} folder
  * @returns {string[]}
@@ -47,4 +61,4 @@ function realPath(path) {
   return existsSync(path) ? realpathSync.native(path) : undefined;
 }
 
-module.exports = { findProject, isInstalled };
+module.exports = { findProject, isInstalled, readPackageFile };

@@ -14,6 +14,7 @@ const { join, sep } = require('node:path');
 
 require('#harness/language/polyfills');
 
+const { moduleTypeProblem } = require('./module-type.js');
 const { findProject, isInstalled } = require('./project.js');
 
 /** @import { Resolver } from './find-own-file.js' */
@@ -22,6 +23,13 @@ const Module = /** @type {typeof import('node:module') & Resolver} */ (require('
 
 const ROOT = join(__dirname, '..', '..');
 const IS_INSTALLED = isInstalled(ROOT);
+
+// Node would load the script without ts-node, and so without the rules of this file.
+const problem = moduleTypeProblem(ROOT);
+if (problem !== undefined) {
+  console.error(`The script cannot run. ${problem}`);
+  process.exit(1);
+}
 
 /** Resolves imports from the point of view of the project that has installed this package. */
 const project = Module.createRequire(join(findProject(ROOT) ?? process.cwd(), 'package.json'));

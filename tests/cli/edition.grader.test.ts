@@ -406,6 +406,19 @@ describe('a project with a complete solution', () => {
     expect([stdout, stderr]).toEqual(['true\n', expect.stringMatching(/^Tests: +1 passed/m)]);
   });
 
+  test('with "type": "module", a script and each command say what to remove, and a grade still works', async () => {
+    const original = project.read('package.json');
+    project.write('package.json', JSON.stringify({ ...(JSON.parse(original) as object), type: 'module' }));
+    try {
+      const script = await project.run('npx ts-node labs/lab1/raw-api.ts');
+      const grade = await project.run('npx typekv grade lab1 --seeds 1');
+      for (const { stderr } of [script, grade]) expect(stderr).toContain('Remove "type": "module"');
+      expect(grade.stdout).toContain('100 of 100 points');
+    } finally {
+      project.write('package.json', original);
+    }
+  });
+
   test('a cluster runs the solution; kv and the scripts of the pages use it', async () => {
     await project.output(`npx typekv cluster --detach --directory .cluster --base-port ${await freePorts(3)}`);
     try {
