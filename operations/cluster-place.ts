@@ -6,10 +6,7 @@ import { UsageError } from '#grader/usage-error';
 import { Unavailable } from '#kit/unavailable';
 import { startHint, unreachableHint } from '#operations/cluster/code-hints';
 import type { ClusterClient } from '#server/connect/cluster-client';
-import { type ClusterPlace, NotRunning, reachCluster } from '#server/connect/find-cluster';
-import { readClusterFile } from '#server/directory/cluster-file';
-import type { ClusterFile } from '#server/directory/cluster-record';
-import { allAddresses } from '#server/directory/network-record';
+import { type ClusterPlace, clusterIn, hasStoresAt, NotRunning, reachCluster } from '#server/connect/find-cluster';
 import { ClusterError } from '#server/system/cluster-error';
 
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
@@ -80,21 +77,4 @@ function adviceAfter(error: Error, place: ClusterPlace): string[] {
   }
   if (!problemsOf(error).some(({ kind }) => kind === 'silent')) return [];
   return place.address === undefined ? unreachableHint(place) : ['Check the address, the network, and the firewall.'];
-}
-
-function hasStoresAt(directory: string, addresses: string): boolean {
-  const cluster = clusterIn(directory);
-  const numeric = (address: string): string => address.replace(/^localhost:/, '127.0.0.1:');
-  const known = cluster === undefined ? [] : [...allAddresses(cluster).values()].map(numeric);
-  return addresses.split(/[, ]+/).every((address) => known.includes(numeric(address)));
-}
-
-/** A damaged directory is reported when the command connects. */
-function clusterIn(directory: string): ClusterFile | undefined {
-  try {
-    return readClusterFile(directory);
-  } catch (error) {
-    if (error instanceof ClusterError) return undefined;
-    throw error;
-  }
 }

@@ -1,21 +1,23 @@
 /** What `cluster`, `serve` and `sql` share about other users of the machine. `UserGate` does the check itself. */
-import { Option } from 'commander';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 
-import { printError } from '#cli/print';
-import { USER_GATE } from '#server/system/user-gate';
+import { Option } from 'commander';
 
 export function allowOtherUsersOption(): Option {
   return new Option(
     '--allow-other-users',
-    'without a token, let every user of this machine read and write the data (default on Linux: only you and root)',
+    'let every user of this machine read and write the data, without a token or password (default: only you and root)',
   );
 }
 
 /** The end of the sentence "--allow-other-users has no effect …". */
 export const WITH_TOKEN = 'with a token, which admits every user who has it';
 
-/** Call it once, at the start of a server that should admit only its own user. */
-export async function warnIfUsersAreUnknown(): Promise<void> {
-  const warning = await USER_GATE.prepare();
-  if (warning !== undefined) printError(warning);
+/** A private folder for the secret of a server that has no directory. It is deleted when the process exits. */
+export function temporarySecretFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'typekv-login-'));
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  return folder;
 }

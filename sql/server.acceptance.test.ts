@@ -1,10 +1,12 @@
 /** Goal: clients of MySQL can use the server. Method: a small client on a real socket. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 
 import { TestAuthority } from '#server/grpc/testing/certificates';
 
 import { SqlServer, type SqlServerOptions } from './server';
+import { loginAndQuery } from './testing/login-and-query';
 import { memoryData } from './testing/memory-sql';
 import { type LoginOptions, SqlClient } from './protocol/sql-client';
 
@@ -27,6 +29,15 @@ async function login(port: number, options?: LoginOptions): Promise<SqlClient> {
   clients.push(client);
   return client;
 }
+
+test.each([
+  ['the system says so', async () => true],
+  ['nobody can tell', undefined],
+])('a client that has stopped sending gets the answer of a slow statement, if %s', async (_, canPeerReceive) => {
+  const socket = connect(await startServer({ canPeerReceive }), '127.0.0.1');
+  socket.end(loginAndQuery('SELECT SLEEP(0.2), 4700 + 11'));
+  expect(await text(socket)).toContain('4711');
+});
 
 test('a client gets rows, numbers of changed rows, and errors with their SQLSTATE', async () => {
   const client = await login(await startServer());

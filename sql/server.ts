@@ -7,6 +7,7 @@ import { sqlError } from '#kit/sql/errors';
 import { memoryLimits } from './limits/server-memory';
 import { ClientConnection } from './protocol/connection';
 import { refusalPacket } from './protocol/handshake';
+import { type CanPeerReceive, untilPeerIsGone } from './protocol/half-close';
 import { Packets } from './protocol/packets';
 import { SqlNode, type SqlNodeOptions } from './sql-node';
 
@@ -25,6 +26,8 @@ export interface SqlServerOptions extends SqlNodeOptions {
    * message for the client. Default: all are admitted.
    */
   readonly checkPeer?: (socket: Socket) => Promise<string | undefined>;
+  /** Whether a client that has stopped sending can still receive; `undefined` if that is not known. Default: unknown. */
+  readonly canPeerReceive?: CanPeerReceive;
 }
 
 /** How long a client may take to log in, or to close after its session, in milliseconds: MySQL's `connect_timeout`. */
@@ -41,7 +44,7 @@ export class SqlServer {
 
   constructor(private readonly options: SqlServerOptions) {
     this.node = new SqlNode({ limits: memoryLimits(getHeapStatistics().heap_size_limit), ...options });
-    this.server = createServer((socket) => void this.accept(socket));
+    this.server = createServer({ allowHalfOpen: true }, (socket) => void this.accept(socket));
   }
 
   /** @returns the port */
@@ -62,6 +65,7 @@ export class SqlServer {
     this.addWaiting(socket);
     socket.setNoDelay(true);
     socket.on('error', () => socket.destroy()).on('close', () => this.forget(socket));
+    socket.once('end', () => void this.closeWhenGone(socket));
     const refusal = await this.options.checkPeer?.(socket);
     if (socket.destroyed) return;
     if (refusal === undefined) return this.serve(socket);
@@ -87,10 +91,19 @@ export class SqlServer {
       },
       ...(password !== undefined && { password }),
       ...(secureContext && {
-        encrypt: () => new TLSSocket(socket, { isServer: true, secureContext }).on('error', () => socket.destroy()),
+        encrypt: () =>
+          new TLSSocket(socket, { isServer: true, secureContext })
+            .on('error', () => socket.destroy())
+            .once('end', () => void this.closeWhenGone(socket)),
       }),
     });
     void connection.serve().then(() => this.loggedIn.has(socket) && this.addWaiting(socket));
+  }
+
+  /** A client that has stopped sending gets its answers, as in MySQL. But the statement of one that is gone must end. */
+  private async closeWhenGone(socket: Socket): Promise<void> {
+    await untilPeerIsGone(socket, this.options.canPeerReceive);
+    this.close(socket);
   }
 
   /** At the limit, the oldest connection without a session is closed. So idle sockets cannot lock clients out. */

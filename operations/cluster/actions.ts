@@ -86,7 +86,8 @@ async function status(flags: ActionFlags): Promise<ExitCode> {
 /** The stores have read their credentials at their start. Clients read the files now, and may find other contents. */
 async function credentialsProblem({ directory }: ActionFlags): Promise<string | undefined> {
   try {
-    if (readClusterFile(directory)?.network?.security === undefined) return undefined;
+    const { network, localTokenFile } = readClusterFile(directory) ?? {};
+    if ((network?.security ?? localTokenFile) === undefined) return undefined;
     (await reachCluster({ directory }, ADVICE_MS)).close();
     return undefined;
   } catch (error) {

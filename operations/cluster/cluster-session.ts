@@ -49,6 +49,8 @@ export interface ClusterFlags {
   readonly raft?: RaftKind;
   /** See `LocalClusterOptions`. */
   readonly allowOtherUsers?: boolean;
+  /** See `AccessOptions`. It is `--token-file`, if the cluster has no TLS. */
+  readonly sharedTokenFile?: string | undefined;
   /** The port of the status page. Default: any free port. */
   readonly statusPort?: number;
   /** The log level of the stores. */

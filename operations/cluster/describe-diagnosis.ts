@@ -118,7 +118,7 @@ function describeJoin(at: string, isHere: boolean, { directory, record, code }: 
     return `To add a store, run on a new or repaired machine, with its own options: npx typekv cluster join ${at}`;
   const [storeId, address] = [...record.addresses][0]!;
   const listen = record.network?.listen.get(storeId) ?? address;
-  const { ca, cert, key, tokenFile } = record.network?.security ?? {};
+  const { ca, cert, key, tokenFile = record.localTokenFile } = record.network?.security ?? {};
   const advertise = address === listen ? undefined : address;
   const options = Object.entries({ listen, advertise, ca, cert, key, 'token-file': tokenFile }).flatMap(
     ([name, value]) => (value === undefined ? [] : [`--${name}`, value]),

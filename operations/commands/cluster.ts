@@ -2,12 +2,14 @@ import { type Command, Option } from 'commander';
 
 import { ACTIONS, runAction } from '#operations/cluster/actions';
 import { ClusterSession, type ClusterFlags } from '#operations/cluster/cluster-session';
+import { DEFAULT_DIRECTORY } from '#operations/cluster/describe-diagnosis';
 import { startDetached } from '#operations/cluster/detached';
 import { needsCode } from '#operations/cluster/recover';
 import { ENGINE_KINDS, engineOfCluster } from '#operations/engine/engine-code';
-import { readClusterFile } from '#server/directory/cluster-file';
+import { clusterIn, localTokenFor } from '#server/connect/find-cluster';
 import { ClusterError } from '#server/system/cluster-error';
-import { allowOtherUsersOption, warnIfUsersAreUnknown, WITH_TOKEN } from '#operations/other-users';
+import { USER_GATE } from '#server/system/user-gate';
+import { allowOtherUsersOption, WITH_TOKEN } from '#operations/other-users';
 import { LOG_FORMATS, LOG_LEVELS } from '#server/store-process/log/store-log';
 import { joinCluster } from '#server/supervisor/join-cluster';
 import { RAFT_KINDS } from '#cluster/profiles';
@@ -103,14 +105,14 @@ export function define(command: Command): Action {
   return (action: string | undefined, store: string | undefined, flags: Flags) => run(command, action, store, flags);
 }
 
-export const optionRules: OptionRules<Flags> = {
+export const optionRules: OptionRules<Omit<Flags, 'sharedTokenFile'>> = {
   ...always('directory'),
   ...sameRule(['engine', 'regionSize', 'raft', 'statusPort', 'logLevel', 'logFormat', 'detach'], onlyAtStart),
   ...sameRule(['listen', 'advertise', 'ca', 'cert', 'key', 'tokenFile'], onlyAtStart),
   ...sameRule(['solution', 'assume'], onlyWithCode),
   ...sameRule(['stores', 'replicas'], onlyWithoutJoin),
   basePort: basePortRule,
-  allowOtherUsers: (flags, words) => onlyAtStart(flags, words) || (hasToken(flags) && WITH_TOKEN),
+  allowOtherUsers: (flags, words) => onlyAtStart(flags, words) || (hasTls(flags) && WITH_TOKEN),
   json: (_, [name]) => name !== 'status' && 'without the action status',
   ...sameRule(['with', 'yes'], (_: Flags, [name]) => name !== 'recover' && 'without the action recover'),
 };
@@ -151,14 +153,22 @@ function basePortRule(flags: Flags, words: readonly string[]): string | false {
   return onlyAtStart(flags, words) || (isReplaced && `with --listen ${flags.listen}, which has a port`);
 }
 
-/** Whether the stores will have a token: that of the command line, or that of the last start. */
-function hasToken({ tokenFile, directory }: Flags): boolean {
-  try {
-    return tokenFile !== undefined || readClusterFile(directory)?.network?.security !== undefined;
-  } catch {
-    // The start reports a file that cannot be read.
-    return false;
-  }
+/** Whether the stores will have TLS, by the command line or as in the last start. */
+function hasTls({ ca, cert, key, directory }: Flags): boolean {
+  return (ca ?? cert ?? key ?? clusterIn(directory)?.network?.security) !== undefined;
+}
+
+/**
+ * Without TLS, `--token-file` names the token that the directories of a cluster share. For a single directory that needs
+ * none, the flags stay as they are, so that the start asks for the missing files of TLS.
+ */
+async function withSharedToken(flags: Flags, at?: string): Promise<Flags> {
+  if (hasTls(flags)) return flags;
+  const { tokenFile, ...others } = flags;
+  if (at !== undefined)
+    return { ...others, sharedTokenFile: localTokenFor(at, { directory: DEFAULT_DIRECTORY, tokenFile }) };
+  const isUsed = clusterIn(flags.directory)?.network?.others.size || (await USER_GATE.needsToken(flags));
+  return isUsed ? { ...others, sharedTokenFile: tokenFile } : flags;
 }
 
 async function run(
@@ -167,10 +177,10 @@ async function run(
   store: string | undefined,
   flags: Flags,
 ): Promise<ExitCode> {
-  const startsStores = name === undefined || name === 'join';
-  if (startsStores && !flags.allowOtherUsers && !hasToken(flags)) await warnIfUsersAreUnknown();
-  if (name === undefined)
-    return flags.detach ? startDetached(flags.directory, detachedWords(command)) : new ClusterSession(flags).run();
+  if (name === undefined) {
+    if (flags.detach) return startDetached(flags.directory, detachedWords(command));
+    return new ClusterSession(await withSharedToken(flags)).run();
+  }
   if (name === 'join') return join(command, store, flags);
   const action = findAction(name);
   if (action === undefined) throw new UsageError(`Unknown action '${name}'. Available actions: ${ACTION_NAMES}.`);
@@ -187,16 +197,18 @@ async function join(command: Command, at: string | undefined, flags: Flags): Pro
   // Refuse an unusable engine before the cluster hears of the new store.
   engineOfCluster(flags.directory, flags);
   if (flags.detach) return startDetached(flags.directory, detachedWords(command));
+  let joining: Flags;
   try {
+    joining = await withSharedToken(flags, at);
     await joinCluster(at, {
-      ...flags,
-      security: flags,
+      ...joining,
+      security: joining,
       ...(flags.regionSize !== undefined && { regionMaxBytes: flags.regionSize }),
     });
   } catch (error) {
     throw error instanceof ClusterError ? new UsageError(error.message) : error;
   }
-  return new ClusterSession(flags).run();
+  return new ClusterSession(joining).run();
 }
 
 /** The command line of the process in the background: the user's, without `--detach`. */

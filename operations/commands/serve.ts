@@ -18,13 +18,16 @@ import type { Engine } from '#kit/engine';
 import { MemEngine } from '#kit/engines/mem-engine';
 import { gradeHint } from '#operations/cluster/code-hints';
 import { ENGINE_KINDS, type EngineKind, findEngine, loadEngine } from '#operations/engine/engine-code';
-import { allowOtherUsersOption, warnIfUsersAreUnknown } from '#operations/other-users';
-import { isLoopback } from '#server/directory/security-files';
+import { allowOtherUsersOption, temporarySecretFolder } from '#operations/other-users';
+import { ensureLocalToken } from '#server/directory/local-token';
+import { isLoopback, readToken } from '#server/directory/security-files';
 import { parseListenAddress } from '#server/grpc/listen-address';
 import { keepDataPrivate } from '#server/engines/private-data';
 import { startServer } from '#server/grpc/serve/serve';
 import { withRemedy } from '#server/leveldb/level-error';
 import { failureOf } from '#server/store-process/store-messages';
+import { ClusterError } from '#server/system/cluster-error';
+import { USER_GATE } from '#server/system/user-gate';
 import { problemKind } from '#server/supervisor/start-failures';
 
 interface ServeFlags {
@@ -57,10 +60,7 @@ export const optionRules: OptionRules<ServeFlags> = {
 /** Serves lab1 over gRPC until the process is told to stop, or its data are damaged. */
 async function serve(flags: ServeFlags): Promise<ExitCode> {
   const { listen, allowOtherUsers = false } = flags;
-  if (!allowOtherUsers) {
-    requireLoopback(listen);
-    await warnIfUsersAreUnknown();
-  }
+  if (!allowOtherUsers) requireLoopback(listen);
   let damaged!: (error: Error) => void;
   const damage = new Promise<Error>((resolve) => (damaged = resolve));
   const node = makeNode(flags, makeEngine(flags, damaged));
@@ -74,13 +74,17 @@ async function serve(flags: ServeFlags): Promise<ExitCode> {
     for (const line of [`The server cannot start: ${stack}`, gradeHint(flags.solution)]) printError(line);
     return EXIT.failed;
   }
-  const server = await startServer({ listen, allowOtherUsers, handlers: node }).catch((error: Error) => {
+  const login = (await USER_GATE.needsToken(flags)) ? prepareToken(flags) : undefined;
+  const security = login && { token: login.token };
+  const server = await startServer({ listen, allowOtherUsers, security, handlers: node }).catch((error: Error) => {
     throw new UsageError(`--listen ${listen}: ${error.message}`);
   });
   const where = flags.engine === 'mem' ? 'in memory, lost when the server stops' : `on disk in ${flags.dir}`;
   print(
     `TypeKV serves raw requests on ${server.address} (service tinykvpb.TinyKv; data ${where}). Press Ctrl-C to stop.`,
   );
+  if (login !== undefined)
+    printUnwrapped(`Each call needs the metadata "authorization: Bearer TOKEN", with the token in ${login.file}`);
   const signal = new Promise<string>((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
   const reason = await Promise.race([signal, damage]);
   await server.stop();
@@ -93,7 +97,16 @@ async function serve(flags: ServeFlags): Promise<ExitCode> {
   return EXIT.pass;
 }
 
-/** `serve` has no token, and no system can tell it the user of a connection from another machine. */
+function prepareToken({ engine, dir }: ServeFlags): { readonly file: string; readonly token: string } {
+  try {
+    const file = ensureLocalToken(engine === 'mem' ? temporarySecretFolder() : dir);
+    return { file, token: readToken(file) };
+  } catch (error) {
+    throw error instanceof ClusterError ? new UsageError(error.message) : error;
+  }
+}
+
+/** `serve` has no TLS to protect a token, and no system can tell it the user of a connection from another machine. */
 function requireLoopback(listen: string): void {
   let host: string;
   try {
@@ -103,7 +116,7 @@ function requireLoopback(listen: string): void {
   }
   if (isLoopback(host)) return;
   throw new UsageError(
-    `--listen ${listen}: other machines can reach this address, and serve has no token. Listen on 127.0.0.1, ` +
+    `--listen ${listen}: other machines can reach this address, and serve has no TLS. Listen on 127.0.0.1, ` +
       'or add --allow-other-users to let everybody who reaches the port read and write the data.',
   );
 }

@@ -6,6 +6,8 @@ import { THIS_SYSTEM } from '#server/system/system';
 import { tuneForServing } from '#server/system/tune-v8';
 import { USER_GATE } from '#server/system/user-gate';
 import { GaveUp } from '#server/system/waiting';
+import { isLoopback } from '#server/directory/security-files';
+import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
 import { SqlError } from '#kit/sql/errors';
 import { Unavailable } from '#kit/unavailable';
@@ -13,12 +15,12 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRule, type OptionRules, always } from '#cli/option-rules';
 import { PLACE_RULES, addPlaceOptions } from '#operations/cluster-place';
-import { allowOtherUsersOption, warnIfUsersAreUnknown, WITH_TOKEN } from '#operations/other-users';
+import { allowOtherUsersOption, WITH_TOKEN } from '#operations/other-users';
 import { clientHint, SEE_STATUS } from '#operations/cluster/code-hints';
 import { port, workingSolutionOption } from '#cli/options';
-import { print, printError, printErrorUnwrapped } from '#cli/print';
+import { print, printError, printErrorUnwrapped, printUnwrapped } from '#cli/print';
 import { type SqlFlags, openCluster, openMemory } from '#operations/sql/open-data';
-import { protectionOf } from '#operations/sql/protection';
+import { localLogin, protectionOf } from '#operations/sql/protection';
 import { loadSqlCode } from '#operations/sql/sql-code';
 import { waitFor } from '#cli/progress/waits';
 
@@ -79,14 +81,18 @@ async function serve(flags: SqlFlags): Promise<ExitCode> {
   });
   const runtime = new ProcessRuntime((error) => printError(`sql: ${String(error)}`));
   const data = await (flags.memory === true ? openMemory(flags.solution, runtime, code) : openCluster(flags));
-  const { password, identity } = protectionOf(flags, data.security);
-  if (password !== undefined && flags.allowOtherUsers === true) {
+  const { password: token, identity } = protectionOf(flags, data.security);
+  if (token !== undefined && flags.allowOtherUsers === true) {
     data.close();
     // The token comes from the cluster's directory, so the option's rule could not know it.
     throw new UsageError(`--allow-other-users has no effect ${WITH_TOKEN}.`);
   }
+  const needsLogin = token === undefined && (await USER_GATE.needsToken(flags));
+  const login = needsLogin
+    ? localLogin(data.security, flags.address === undefined ? flags.directory : undefined)
+    : undefined;
+  const password = token ?? login?.password;
   const checksUsers = password === undefined && flags.allowOtherUsers !== true;
-  if (checksUsers) await warnIfUsersAreUnknown();
   const server = new code.SqlServer({
     ...data,
     runtime,
@@ -94,6 +100,7 @@ async function serve(flags: SqlFlags): Promise<ExitCode> {
     log: printErrorUnwrapped,
     connectionsMax: () => THIS_SYSTEM.connectionsMax(),
     ...(checksUsers && { checkPeer: (socket) => USER_GATE.check(socket) }),
+    ...(isLoopback(flags.listen) && { canPeerReceive: (socket) => USER_GATE.canPeerReceive(socket) }),
     ...(password && { password }),
     ...(identity && { identity }),
   });
@@ -108,8 +115,14 @@ async function serve(flags: SqlFlags): Promise<ExitCode> {
   const fromReference = [...(data.fromReference ?? []), ...code.fromReference];
   if (fromReference.length > 0)
     print(`Your solution has no ${fromReference.join(', ')} yet: this code is the reference's.`);
-  const login = `${password === undefined ? '' : ' -p'}${identity === undefined ? '' : ' --ssl'}`;
-  print(`Connect with: mariadb -h ${flags.listen} -P ${flags.port} -u root${login}. Press Ctrl-C to stop.`);
+  // The clients accept this option only as their first one.
+  const first = login === undefined ? '' : ` ${shellCommand([`--defaults-extra-file=${login.file}`])}`;
+  const last = `${token === undefined ? '' : ' -p'}${identity === undefined ? '' : ' --ssl'}`;
+  if (login !== undefined)
+    printUnwrapped(`This system does not tell who connects, so clients need the password in ${login.file}`);
+  printUnwrapped(
+    `Connect with: mariadb${first} -h ${flags.listen} -P ${flags.port} -u root${last}. Press Ctrl-C to stop.`,
+  );
   await new Promise((resolve) => process.once('SIGINT', resolve).once('SIGTERM', resolve));
   const stopping = { what: "the cluster to take back this server's lease of the schema" };
   const options = { say: printError, patienceMs: STOP_MS, advice: 'The lease expires by itself.' };

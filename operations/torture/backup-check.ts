@@ -74,8 +74,8 @@ export class BackupCheck {
     }
     const { sql } = load;
     if (sql !== undefined) {
-      await startSqlServer({ commands, directory, port, solution });
-      await until(`the tables of ${NAME} cannot be read`, () => sql.checkAll(NAME, port, sqlTransfers));
+      const login = await startSqlServer({ commands, directory, port, solution });
+      await until(`the tables of ${NAME} cannot be read`, () => sql.checkAll(NAME, login, sqlTransfers));
     }
     this.compared = entries.size + newKeys.length + sqlTransfers.length;
   }

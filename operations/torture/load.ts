@@ -11,7 +11,7 @@ import { until } from './machines/commands';
 import { NewKeys } from './new-keys';
 import type { Observe } from './pause-check';
 import { Registers } from './registers';
-import { SqlTransfers } from './sql-transfers';
+import { type SqlLogin, SqlTransfers } from './sql-transfers';
 import { Transfers } from './transfers';
 
 const LOAD = purpose('torture: what a client does');
@@ -31,8 +31,8 @@ export interface LoadOptions {
   readonly seed: number;
   readonly findings: Findings;
   readonly observe: Observe;
-  /** The port of the SQL server. Without it, there are no SQL clients. */
-  readonly sqlPort: number | undefined;
+  /** The SQL server. Without it, there are no SQL clients. */
+  readonly sqlLogin: SqlLogin | undefined;
 }
 
 /** Clients that use the cluster at the same time, until they are stopped. */
@@ -49,14 +49,14 @@ export class Load {
   private drawn = 0;
   private clients = 0;
 
-  constructor(client: ClusterClient, { seed, findings, observe, sqlPort }: LoadOptions) {
+  constructor(client: ClusterClient, { seed, findings, observe, sqlLogin }: LoadOptions) {
     const choices = new SeededChoices(seed, 'torture');
     const random = (): number => choices.choose(LOAD, 0, ++this.drawn, TWO_TO_32) / TWO_TO_32;
     [this.findings, this.random] = [findings, random];
     this.newKeys = new NewKeys(observed(client.keys(), observe), random, findings);
     this.registers = new Registers(observed(client.keys(), observe), random);
     this.transfers = new Transfers(client.transactions(FAST_COMMITS), random, findings, observe);
-    this.sql = sqlPort === undefined ? undefined : new SqlTransfers(sqlPort, random, findings, observe);
+    this.sql = sqlLogin === undefined ? undefined : new SqlTransfers(sqlLogin, random, findings, observe);
   }
 
   /** @throws StepFailed */

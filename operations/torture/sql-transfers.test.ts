@@ -8,7 +8,7 @@ const TRANSFER = [1, 0, 1, 5];
 /** Transfer 1 was acknowledged, transfer 2 was refused, and the outcome of transfer 3 is unknown. */
 function findingsOf(tables: Partial<SqlTables>): string[] {
   const findings = new Findings(() => undefined);
-  const sql = new SqlTransfers(0, Math.random, findings, (request) => request());
+  const sql = new SqlTransfers({ port: 0 }, Math.random, findings, (request) => request());
   sql.outcomes.set(1, 'committed').set(2, 'conflict').set(3, 'unknown');
   const { accounts = AFTER, indexed = accounts, transfers = [TRANSFER] } = tables;
   sql.compare('SQL', { accounts, indexed, transfers }, sql.acknowledged());

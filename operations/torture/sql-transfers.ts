@@ -1,8 +1,10 @@
+import { securityOf } from '#server/directory/network-record';
+import { findLocalToken } from '#server/directory/local-token';
 import { SqlServerError, SqlClient } from '#sql/protocol/sql-client';
 import { outcomeUnknown } from '#sql/session/error-for-client';
 
 import type { Findings } from './findings';
-import { type Commands, type RunningCommand, until } from './machines/commands';
+import { type Commands, until } from './machines/commands';
 import type { Observe } from './pause-check';
 
 const ACCOUNTS = 16;
@@ -17,19 +19,28 @@ export interface SqlServerOptions {
   readonly solution: string;
   /** The port of the run's network. Default: the server connects to the stores directly. */
   readonly networkPort?: number;
+  readonly allowOtherUsers?: boolean;
+}
+
+/** How a client logs in to a SQL server on loopback. */
+export interface SqlLogin {
+  readonly port: number;
+  /** The cluster's token, if it has one. */
+  readonly password?: string | undefined;
 }
 
 /** Starts `typekv sql`. Completes when it accepts connections. */
-export async function startSqlServer(options: SqlServerOptions): Promise<RunningCommand> {
+export async function startSqlServer(options: SqlServerOptions): Promise<SqlLogin> {
   const { commands, directory, port, solution, networkPort } = options;
   const words = ['sql', '--directory', directory, '--port', port, '--solution', solution];
+  if (options.allowOtherUsers === true) words.push('--allow-other-users');
   const network = networkPort === undefined ? undefined : { client: 'sql', networkPort };
   const server = commands.start('the SQL server', words, { network });
   await until('the SQL server does not start', () => {
     server.requireRunning();
     return server.lines.some((line) => line.includes('serves SQL'));
   });
-  return server;
+  return { port, password: securityOf({ localTokenFile: findLocalToken(directory) })?.token };
 }
 
 /** The tables, as one transaction has read them. */
@@ -52,7 +63,7 @@ export class SqlTransfers {
   private readonly connections = new Map<number, Promise<SqlClient>>();
 
   constructor(
-    private readonly port: number,
+    private readonly login: SqlLogin,
     private readonly random: () => number,
     private readonly findings: Findings,
     private readonly observe: Observe,
@@ -102,8 +113,12 @@ export class SqlTransfers {
    * @param expected the transfers that the tables must have
    * @returns whether they could be read
    */
-  async checkAll(name = 'SQL', port = this.port, expected: readonly number[] = this.acknowledged()): Promise<boolean> {
-    const connection = await connectTo(port);
+  async checkAll(
+    name = 'SQL',
+    login = this.login,
+    expected: readonly number[] = this.acknowledged(),
+  ): Promise<boolean> {
+    const connection = await connectTo(login);
     const outcome = await attempt(connection, async (sql) => this.compare(name, await readTables(sql, true), expected));
     connection.close();
     return outcome === 'committed';
@@ -138,13 +153,13 @@ export class SqlTransfers {
   }
 
   private connection(client: number): Promise<SqlClient> {
-    if (!this.connections.has(client)) this.connections.set(client, connectTo(this.port));
+    if (!this.connections.has(client)) this.connections.set(client, connectTo(this.login));
     return this.connections.get(client)!;
   }
 }
 
-function connectTo(port: number): Promise<SqlClient> {
-  return SqlClient.connect(port, { database: 'test' });
+function connectTo({ port, password }: SqlLogin): Promise<SqlClient> {
+  return SqlClient.connect(port, { database: 'test', password });
 }
 
 async function attempt(sql: SqlClient, body: (sql: SqlClient) => Promise<void>): Promise<Outcome> {

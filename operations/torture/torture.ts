@@ -160,10 +160,13 @@ export class Torture {
     const sqlPort = hasSql ? places.sqlPort('original') : undefined;
     const networkPort = places.network.port;
     if (hasFeed) this.feed.start(commands, directory, solution, networkPort);
-    if (sqlPort !== undefined) await startSqlServer({ commands, directory, port: sqlPort, solution, networkPort });
+    const sqlLogin =
+      sqlPort === undefined
+        ? undefined
+        : await startSqlServer({ commands, directory, port: sqlPort, solution, networkPort });
     useNetwork(networkPort, 'load');
     const client = await connectTo(directory);
-    const load = new Load(client, { seed, findings, sqlPort, observe: this.pauseCheck.observe });
+    const load = new Load(client, { seed, findings, sqlLogin, observe: this.pauseCheck.observe });
     const probes = new Probes(client.keys(), () => this.now());
     const file = join(this.directory, 'export.jsonl');
     const backup = new BackupCheck({

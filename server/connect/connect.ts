@@ -34,7 +34,10 @@ export interface ConnectOptions {
   readonly address?: string;
   /** The file with the CA certificate, if connections use TLS. Default: the environment variable `TYPEKV_CA`. */
   readonly ca?: string;
-  /** The file with the cluster's token. Default: the environment variable `TYPEKV_TOKEN_FILE`. */
+  /**
+   * The file with the cluster's token. Default: the environment variable `TYPEKV_TOKEN_FILE`, or the token of the
+   * cluster's directory.
+   */
   readonly tokenFile?: string;
   /**
    * The maximum time of `connect`, and of a read, a write or a transaction with all its retries, in milliseconds.

@@ -11,6 +11,7 @@ import { writeDurably } from '#server/system/files';
 import { PRIVATE_FILE_MODE, makePrivateFolder } from '#server/system/private-files';
 
 import type { ClusterFile, SchedulerRecord } from './cluster-record';
+import { findLocalToken } from './local-token';
 import { networkIn, networkJson } from './network-record';
 
 const NAME = 'cluster.json';
@@ -23,7 +24,8 @@ const OTHER_DIRECTORY = 'Use another directory with --directory.';
 export function readClusterFile(directory: string): ClusterFile | undefined {
   const file = join(directory, NAME);
   try {
-    return clusterIn(decodeText(readFileSync(file)));
+    const localTokenFile = findLocalToken(directory);
+    return { ...clusterIn(decodeText(readFileSync(file))), ...(localTokenFile && { localTokenFile }) };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw new ClusterError(withRemedy(`${file} cannot be read: ${(error as Error).message}`, OTHER_DIRECTORY));

@@ -30,6 +30,8 @@ export interface ClusterFile {
    * loopback without TLS.
    */
   readonly network?: NetworkRecord;
+  /** The file with the token for connections without TLS, if the directory has one. It is not part of the JSON. */
+  readonly localTokenFile?: string;
 }
 
 /** The configuration of a cluster's scheduler, as recorded in `cluster.json`. */

@@ -2,7 +2,7 @@ import { parseListenAddress } from '#server/grpc/listen-address';
 import type { Security } from '#server/grpc/security';
 import { ClusterIdentity, UPGRADED } from '#cluster/cluster-identity';
 import type { ClusterFile, StoreAddresses } from './cluster-record';
-import { readSecurity, type SecurityFiles } from './security-files';
+import { readSecurity, readToken, type SecurityFiles } from './security-files';
 
 type Reachable = Pick<ClusterFile, 'addresses' | 'network'>;
 
@@ -15,8 +15,12 @@ export function allAddresses({ addresses, network }: Reachable): StoreAddresses 
  * The credentials with which programs on this machine call the stores.
  * @throws ClusterError if a file is missing or invalid
  */
-export function securityOf({ network }: Reachable): Security | undefined {
-  return network?.security && readSecurity(network.security);
+export function securityOf({
+  network,
+  localTokenFile,
+}: Pick<ClusterFile, 'network' | 'localTokenFile'>): Security | undefined {
+  if (network?.security !== undefined) return readSecurity(network.security);
+  return localTokenFile === undefined ? undefined : { token: readToken(localTokenFile) };
 }
 
 /** The cluster that programs on this machine must reach when they call the stores. */

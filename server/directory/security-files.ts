@@ -30,13 +30,18 @@ const TOKEN_CHARACTERS_MIN = 16;
 export function readSecurity({ ca, cert, key, tokenFile }: SecurityFiles): Security {
   const authority = readPem('--ca', ca);
   certificateIn('--ca', ca, authority);
-  const token = decodeText(read('--token-file', tokenFile)).trim();
-  if (!/^[\x21-\x7e]*$/.test(token) || token.length < TOKEN_CHARACTERS_MIN)
-    throw new ClusterError(
-      `--token-file ${tokenFile}: a token is one line of at least ${TOKEN_CHARACTERS_MIN} letters and digits`,
-    );
+  const token = readToken(tokenFile);
   if (cert === undefined || key === undefined) return { ca: authority, token };
   return { ca: authority, token, identity: readIdentity({ cert, key, ca }) };
+}
+
+/** @throws ClusterError if the file is unreadable or invalid. The message never contains the token */
+export function readToken(file: string): string {
+  const token = decodeText(read('--token-file', file)).trim();
+  if (/^[\x21-\x7e]*$/.test(token) && token.length >= TOKEN_CHARACTERS_MIN) return token;
+  throw new ClusterError(
+    `--token-file ${file}: a token is one line of at least ${TOKEN_CHARACTERS_MIN} letters and digits`,
+  );
 }
 
 /**

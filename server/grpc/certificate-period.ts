@@ -15,7 +15,7 @@ export interface CertificatePeriod {
  * the CA file do not count, because the file may still have an old one beside its successor.
  */
 export function firstEndingPeriod({ ca, identity }: Security): CertificatePeriod | undefined {
-  if (identity === undefined) return undefined;
+  if (ca === undefined || identity === undefined) return undefined;
   const [own, ...intermediates] = certificatesIn(identity.certificate);
   const latestFirst = [...intermediates, ...certificatesIn(ca)].sort((left, right) => endOf(right) - endOf(left));
   const chain = new Set([own!]);

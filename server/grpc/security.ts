@@ -20,13 +20,23 @@ import { parseListenAddress } from './listen-address';
  * them.
  */
 export interface Security {
-  /** The CA certificates that sign the certificates of the stores. All certificates and keys are in PEM format. */
-  readonly ca: Buffer;
+  /**
+   * The CA certificates that sign the certificates of the stores. All certificates and keys are in PEM format. Without
+   * them, connections are not encrypted, which is safe only on loopback.
+   */
+  readonly ca?: Buffer;
   /** The store's certificate and private key, which allow it to send Raft messages. Clients have none. */
   readonly identity?: { readonly certificate: Buffer; readonly key: Buffer };
   /** The token that stores and clients share. Every call must carry it. */
   readonly token: string;
 }
+
+export function usesTls(security: Security | undefined): security is Security & { readonly ca: Buffer } {
+  return security?.ca !== undefined;
+}
+
+/** The name of the file with the token of a server without TLS. */
+export const LOCAL_TOKEN_NAME = 'local-token';
 
 /** The methods that only stores may call. */
 const METHODS_OF_STORES = ['Raft', 'BatchRaft', 'Snapshot'].map((name) => `/tinykvpb.TinyKv/${name}`);
@@ -57,7 +67,7 @@ export function identityCheck(address: string): {
   };
 }
 
-/** Adds the token to each call. Use it only on an encrypted connection. */
+/** Adds the token to each call. Use it only on an encrypted connection, or on loopback. */
 export function tokenCredentials(security: Security): CallCredentials {
   return credentials.createFromMetadataGenerator((_, done) => done(null, tokenMetadata(security)));
 }
@@ -73,7 +83,7 @@ function tokenMetadata({ token }: Security): Metadata {
  * `createSsl` of grpc-js cannot do this: it either requires a certificate or does not request one.
  */
 export function serverCredentials({ ca, identity }: Security): ServerCredentials {
-  if (identity === undefined) throw new Error('a store needs a certificate');
+  if (ca === undefined || identity === undefined) throw new Error('a store needs a certificate');
   const provider: experimental.CertificateProvider = {
     // Call the listeners asynchronously, because grpc-js would miss a synchronous call.
     addCaCertificateListener: (listener) => queueMicrotask(() => listener({ caCertificate: ca })),
@@ -86,13 +96,14 @@ export function serverCredentials({ ca, identity }: Security): ServerCredentials
 }
 
 /**
- * An interceptor that rejects calls without the token, and Raft messages from callers without a store's certificate.
+ * An interceptor that rejects calls without the token. With TLS, it also rejects Raft messages from callers without a
+ * store's certificate.
  * @param refused called for each rejected call, with the reason and the caller's address
  */
-export function requireToken(
-  { token }: Security,
-  refused: (reason: string, caller: string) => void,
-): ServerInterceptor {
+export function requireToken(security: Security, refused: (reason: string, caller: string) => void): ServerInterceptor {
+  const { token } = security;
+  const hasTls = usesTls(security);
+  const remedy = hasTls ? '' : `. Name the file ${LOCAL_TOKEN_NAME} of the server's directory with --token-file`;
   return ({ path }, call) => {
     const listener = new ServerListenerBuilder().withOnReceiveMetadata((metadata, next) => {
       const reason = problemOf(String(metadata.get('authorization')[0] ?? ''));
@@ -101,8 +112,9 @@ export function requireToken(
       call.sendStatus({ code: status.UNAUTHENTICATED, details: reason, metadata: null });
     });
     const problemOf = (authorization: string): string | undefined => {
-      if (authorization === '') return 'the call has no token';
-      if (!isSameSecret(authorization, `Bearer ${token}`)) return 'the token is wrong';
+      if (authorization === '') return `the call has no token${remedy}`;
+      if (!isSameSecret(authorization, `Bearer ${token}`)) return `the token is wrong${remedy}`;
+      if (!hasTls) return undefined;
       // grpc-js sets the peer certificate only if the cluster's CA has signed it.
       const isStore = call.getAuthContext().sslPeerCertificate !== undefined;
       return isStore || !METHODS_OF_STORES.includes(path)

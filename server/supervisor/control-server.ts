@@ -25,7 +25,7 @@ export type PublicFiles = Readonly<Record<string, () => PublicFile | Promise<Pub
 export interface ControlServerOptions {
   readonly routes: ControlRoutes;
   readonly files?: PublicFiles;
-  /** The paths of the `files` that only the server's own user gets: see `UserGate`. Default: none. */
+  /** The paths of the `files` that need the token, unless `UserGate` admits the caller. Default: none. */
   readonly ownerOnly?: readonly string[];
   /** Default: any free port. */
   readonly port?: number;
@@ -64,6 +64,8 @@ export async function startControlServer(
     connections.used(request.socket);
     void answer(request, { port, token }, content).then((answered) => send(response, answered));
   });
+  // Otherwise, Node drops the request of a client that has stopped sending, as `nc -N` does.
+  Object.assign(server, { httpAllowHalfOpen: true });
   server.on('connection', (socket) => connections.add(socket));
   await new Promise<void>((resolve, reject) => server.once('error', reject).listen(wantedPort, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
@@ -95,10 +97,12 @@ async function answer(
     return refused(403, 'the Host header is not this machine');
   if (origin !== undefined && origin !== `http://${host}`)
     return refused(403, 'the request comes from a page of another site');
-  const refusal = ownerOnly.includes(request.url!) ? await USER_GATE.check(request.socket, STATUS_PORT) : undefined;
+  const hasToken = isSameSecret(authorization, `Bearer ${expected.token}`);
+  const isGuarded = !hasToken && ownerOnly.includes(request.url!);
+  const refusal = isGuarded ? await USER_GATE.check(request.socket, STATUS_PORT) : undefined;
   if (refusal !== undefined) return refused(403, refusal);
   if (request.method === 'GET' && Object.hasOwn(files, request.url!)) return fileAnswer(files[request.url!]!);
-  if (!isSameSecret(authorization, `Bearer ${expected.token}`)) return refused(401, 'the token is missing or wrong');
+  if (!hasToken) return refused(401, 'the token is missing or wrong');
   const path = `${request.method} ${request.url}`;
   const route = path.replace(/\/\d+(?=\/|$)/, '/:id');
   if (!Object.hasOwn(routes, route)) return refused(404, `there is no ${path}`);

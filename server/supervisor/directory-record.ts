@@ -7,6 +7,7 @@ import type { StoreInspection } from '#server/store-process/store-inspection';
 import { nextPlace } from './listening-places';
 import { securityOf } from '#server/directory/network-record';
 import { identityOfDirectory } from '#server/directory/folder-identity';
+import { type AccessOptions, prepareLocalToken } from './local-access';
 import { OtherStores } from './other-stores';
 import { type PlaceOptions, placeStores } from './place-stores';
 
@@ -17,8 +18,9 @@ import { type PlaceOptions, placeStores } from './place-stores';
 export class DirectoryRecord {
   addresses: StoreAddresses;
   /** The stores of other machines. */
-  readonly others: OtherStores;
+  others: OtherStores;
   private network: NetworkRecord | undefined;
+  private localTokenFile: string | undefined;
   /** The content that was written last. */
   file: ClusterFile = { addresses: new Map(), initialized: new Set() };
 
@@ -26,10 +28,10 @@ export class DirectoryRecord {
    * @throws ClusterError if the directory has another number of stores, or if other machines could reach the stores
    *   without TLS
    */
-  constructor(private readonly options: PlaceOptions) {
+  constructor(private readonly options: PlaceOptions & AccessOptions) {
     const { addresses, network } = placeStores(options, readClusterFile(options.directory));
     [this.addresses, this.network] = [addresses, network];
-    this.others = new OtherStores(network?.others ?? new Map(), securityOf({ addresses, network }));
+    this.others = new OtherStores(network?.others ?? new Map(), securityOf({ network }));
   }
 
   /**
@@ -48,6 +50,13 @@ export class DirectoryRecord {
     return known;
   }
 
+  /** Call it before `begin`. @throws ClusterError as `prepareLocalToken` does */
+  async prepareToken(): Promise<void> {
+    const { network } = this;
+    const localTokenFile = (this.localTokenFile = await prepareLocalToken(this.options, network));
+    this.others = new OtherStores(this.others.addresses, securityOf({ network, localTokenFile }));
+  }
+
   /**
    * Writes `cluster.json` before the stores start, so that the number of stores is recorded. The file keeps the ports
    * of the previous start until this start succeeds (`savePlaces`).
@@ -58,6 +67,7 @@ export class DirectoryRecord {
       ...(known ?? { ...this.places(), initialized: new Set() }),
       ...(identity !== undefined && { identity }),
       ...(scheduler && { scheduler }),
+      ...(this.localTokenFile && { localTokenFile: this.localTokenFile }),
       solution,
       ...(solution !== undefined && { ranOwnCode: true }),
     });

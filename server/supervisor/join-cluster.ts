@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { connect, createServer } from 'node:net';
 import { type ListenAddress, parseListenAddress } from '#server/grpc/listen-address';
-import type { Security } from '#server/grpc/security';
+import { type Security, usesTls } from '#server/grpc/security';
 import { ClusterError } from '#server/system/cluster-error';
 import { waitUntil } from '#server/system/waiting';
 import type { Store } from '#kit/wire/meta';
@@ -9,12 +9,13 @@ import { readClusterFile, writeClusterFile } from '#server/directory/cluster-fil
 import type { ClusterFile, StoreAddresses } from '#server/directory/cluster-record';
 import { askAddresses, splitAddresses } from '#server/connect/ask-addresses';
 import { securityOf } from '#server/directory/network-record';
+import { type AccessOptions, checkTokenIsShared, prepareLocalToken } from './local-access';
 import { isAnotherCluster } from './other-stores';
 import { filesOf, type PlaceOptions, placeStores } from './place-stores';
 import { SchedulerAccess } from '#server/connect/scheduler-access';
 import { ClusterIdentity, isIdentity } from '#cluster/cluster-identity';
 
-export interface JoinOptions extends PlaceOptions {
+export interface JoinOptions extends PlaceOptions, AccessOptions {
   readonly regionMaxBytes?: number;
 }
 
@@ -37,8 +38,9 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
   const { addresses, network } = placeStores({ ...options, stores: 1 }, undefined);
   const [address] = addresses.values();
   const [listen] = (network?.listen ?? addresses).values();
-  const security = securityOf({ addresses, network });
+  const security = securityOf({ network, localTokenFile: options.sharedTokenFile ?? known?.localTokenFile });
   await checkAdvertised(address!, parseListenAddress(listen!));
+  if (!usesTls(security)) await checkTokenIsShared(at, options);
   const cluster = new ClusterIdentity();
   const { storeId, others, replicas } = await register(at, security, cluster);
   const [holder] = [...others].find(([, taken]) => taken === address) ?? [];
@@ -48,6 +50,7 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
         `npx typekv cluster remove-store ${holder} on another machine, then join again. Otherwise, start it with ` +
         'its --directory, or choose another address with --listen or --advertise',
     );
+  if (options.sharedTokenFile !== undefined) await prepareLocalToken(options, network);
   writeClusterFile(directory, {
     ...(isIdentity(cluster.current) && { identity: cluster.current }),
     addresses: new Map([[storeId, address!]]),

@@ -17,6 +17,7 @@ import { clusterStatus, type ClusterStatus, type KnownStore, type StoreProblem }
 import { raftFeatures, type RaftKind } from '#cluster/profiles';
 import type { LogOptions } from '#server/store-process/log/store-log';
 import { DirectoryRecord } from './directory-record';
+import type { AccessOptions } from './local-access';
 import { checkPorts } from './listening-places';
 import { allAddresses, identityOf } from '#server/directory/network-record';
 import { isAnotherCluster, type OtherStores } from './other-stores';
@@ -29,7 +30,7 @@ import { type StoreEnd, StoreProcess, type StoreProgram } from './supervised-sto
 import { removeFolder } from '#server/system/files';
 
 /** The options of a local cluster. Its directory is created if it does not exist. */
-export interface LocalClusterOptions extends PlaceOptions {
+export interface LocalClusterOptions extends PlaceOptions, AccessOptions {
   /** The number of replicas that each region should have. Default: that of the last start; 3 for a new cluster. */
   readonly replicas?: number;
   /**
@@ -39,8 +40,6 @@ export interface LocalClusterOptions extends PlaceOptions {
   readonly regionMaxBytes?: number;
   /** Which Raft features to use. Default: `production`, limited to the features that the solution implements. */
   readonly raft?: RaftKind;
-  /** See `StoreProcessOptions`. The directory does not remember it, so each start must ask for the risk. */
-  readonly allowOtherUsers?: boolean;
   /** The log of each store, `store-1.log` in the directory. Default: none. */
   readonly log?: Omit<LogOptions, 'file'>;
   readonly program: StoreProgram;
@@ -108,6 +107,7 @@ export class LocalCluster {
     const { directory, program, replicas, regionMaxBytes } = this.options;
     const known = this.recorded.read();
     await checkPorts(this.recorded.listen, (address) => this.holderOf(address, known));
+    await this.recorded.prepareToken();
     const founders = [...this.addresses.keys()];
     const { changesRegions } = program;
     this.recorded.begin(
@@ -176,6 +176,7 @@ export class LocalCluster {
       addresses: [...allAddresses({ addresses: this.addresses, network })],
       ...(network && { listen: network.listen.get(storeId)! }),
       ...(network?.security && { security: network.security }),
+      localTokenFile: this.record.localTokenFile,
       allowOtherUsers: this.options.allowOtherUsers,
       directory: join(directory, `store-${storeId}`),
       ...(log && { log: { ...log, file: join(directory, `store-${storeId}.log`) } }),

@@ -55,10 +55,27 @@ test.each([
   ['has reset the connection', '', 'closed'],
   ['is a new connection that is not accepted yet', row(SERVER, CLIENT, { inode: 0 }) + PEER_ROW, 'closed'],
   ['has no inode', OWN_ROW + row(CLIENT, SERVER, { user: 0, inode: 0 }), 'unlisted'],
-  ['is not established', OWN_ROW + row(CLIENT, SERVER, { state: '04', user: 0 }), 'unlisted'],
+  ['is still connecting', OWN_ROW + row(CLIENT, SERVER, { state: '02' }), 'unlisted'],
+  ['is closing without an inode', OWN_ROW + row(CLIENT, SERVER, { state: '04', user: 0, inode: 0 }), 'unlisted'],
   ['shares only its address and port with a row', OWN_ROW + row(CLIENT, '0100007F:0016'), 'unlisted'],
 ])('a peer that %s has no user', async (_, table, expected) => {
   expect(await reading(table).find(connection())).toBe(expected);
+});
+
+test.each([
+  ['01', '04'],
+  ['08', '04'],
+  ['08', '05'],
+])('a peer that has stopped sending keeps its user, in the states %s and %s', async (own, peer) => {
+  const table = row(SERVER, CLIENT, { state: own }) + row(CLIENT, SERVER, { state: peer, user: 1001 });
+  expect(await reading(table).find(connection())).toBe(1001);
+});
+
+test('a row that shows root counts only if its socket is still there in the next read', async () => {
+  const table = (inode: number): string =>
+    row(SERVER, CLIENT, { state: '08' }) + row(CLIENT, SERVER, { state: '05', user: 0, inode });
+  expect(await reading(table(7), table(7)).find(connection())).toBe(0);
+  expect(await reading(table(7), table(0)).find(connection())).toBe('closed');
 });
 
 test('a row that some reads skip is still found', async () => {

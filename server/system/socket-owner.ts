@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 
 /**
  * The id of a user, or why there is none. An `unlisted` end is on another machine or in another network namespace. A
- * `closed` connection has lost one of its ends.
+ * `closed` connection has an end that no process holds. A peer that has only stopped sending still has its user.
  */
 export type Owner = number | 'unlisted' | 'closed';
 
@@ -27,7 +27,19 @@ interface Lookup {
   readonly resolve: (owner: Owner) => void;
   readonly reject: (error: unknown) => void;
   reads: number;
+  /** The inode of the peer's row in the last read that has shown it as root's. */
+  rootInode?: string;
 }
+
+/** A socket that a process holds. */
+interface LiveSocket {
+  readonly user: number;
+  readonly inode: string;
+  /** Whether the other end has stopped sending. */
+  readonly peerHasEnded: boolean;
+}
+
+export const ROOT_USER = 0;
 
 /**
  * How many reads must lack a row before we believe that it does not exist. The kernel writes the table in chunks, and
@@ -77,11 +89,11 @@ export class SocketOwners {
   }
 
   /**
-   * The users of the live sockets, by `LOCAL REMOTE`, both as `encodeEnd` writes them. The read ends when it has all
+   * The live sockets, by `LOCAL REMOTE`, both as `encodeEnd` writes them. The read ends when it has all
    * rows of the batch, because the kernel walks its whole hash table for each file, and again to report the end.
    */
-  private async readFor(batch: readonly Lookup[]): Promise<Map<string, number>> {
-    const live = new Map<string, number>();
+  private async readFor(batch: readonly Lookup[]): Promise<Map<string, LiveSocket>> {
+    const live = new Map<string, LiveSocket>();
     for await (const rows of this.readTables()) {
       addLiveSockets(rows, live);
       if (batch.every(({ ownKey, peerKey }) => live.has(ownKey) && live.has(peerKey))) break;
@@ -89,7 +101,7 @@ export class SocketOwners {
     return live;
   }
 
-  private judge(lookup: Lookup, live: ReadonlyMap<string, number>): void {
+  private judge(lookup: Lookup, live: ReadonlyMap<string, LiveSocket>): void {
     lookup.reads++;
     const owner = ownerIn(live, lookup);
     if (owner !== undefined && this.remove(lookup)) lookup.resolve(owner);
@@ -102,27 +114,35 @@ export class SocketOwners {
 }
 
 /** @returns `undefined` if another read is needed */
-function ownerIn(live: ReadonlyMap<string, number>, { connection, ownKey, peerKey, reads }: Lookup): Owner | undefined {
+function ownerIn(live: ReadonlyMap<string, LiveSocket>, lookup: Lookup): Owner | undefined {
+  const { connection, ownKey, peerKey, reads } = lookup;
   if (connection.destroyed) return 'closed';
   // Our own row must be live too. Otherwise, the peer's row may belong to a new connection that is not accepted yet.
-  const isOpen = live.has(ownKey);
-  if (isOpen && live.has(peerKey)) return live.get(peerKey);
+  const own = live.get(ownKey);
+  const peer = own && live.get(peerKey);
+  if (peer !== undefined) {
+    // The kernel reads the inode and the user one after the other. If the socket closes in between, its row has an
+    // inode and user 0. So we believe in root only if the socket has outlived the read that said so.
+    if (peer.user !== ROOT_USER || peer.inode === lookup.rootInode) return peer.user;
+    lookup.rootInode = peer.inode;
+  }
   if (reads < READS_MAX) return undefined;
-  return isOpen ? 'unlisted' : 'closed';
+  return own?.peerHasEnded === false ? 'unlisted' : 'closed';
 }
 
 /**
- * A row with the state 01, established, and an inode that is not 0. Only such a row tells its user: a socket that its
- * process has closed stays in the table for a while, and shows as root's.
+ * A row of a connected socket, with an inode that is not 0. Only such a row tells its user: a socket that its process
+ * has closed stays in the table for a while, without an inode, and shows as root's. The states are 01, established, and
+ * those of a half-closed connection: 04 and 05 for the end that has stopped sending, and 08 for the other one.
  */
-const LIVE_ROW = /^ *\d+: (\w+:\w+) (\w+:\w+) 01 \S+ \S+ \S+ +(\d+) +-?\d+ [1-9]/gm;
+const LIVE_ROW = /^ *\d+: (\w+:\w+) (\w+:\w+) (0[1458]) \S+ \S+ \S+ +(\d+) +-?\d+ ([1-9]\d*)/gm;
 
-function addLiveSockets(rows: string, users: Map<string, number>): void {
+function addLiveSockets(rows: string, live: Map<string, LiveSocket>): void {
   // An IPv6 socket can be connected to an IPv4 socket. Its row then has IPv4-mapped addresses.
   const mappedPrefix = encodeBytes([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff]);
   const unmap = (end: string): string => (end.startsWith(mappedPrefix) ? end.slice(mappedPrefix.length) : end);
-  for (const [, local, remote, user] of rows.matchAll(LIVE_ROW))
-    users.set(`${unmap(local!)} ${unmap(remote!)}`, Number(user));
+  for (const [, local, remote, state, user, inode] of rows.matchAll(LIVE_ROW))
+    live.set(`${unmap(local!)} ${unmap(remote!)}`, { user: Number(user), inode: inode!, peerHasEnded: state === '08' });
 }
 
 /** An address and a port as the table has them, such as `0100007F:4EC0` for 127.0.0.1:20160. */
@@ -161,7 +181,7 @@ export function openSocketTables(): ReadTables {
       descriptors.push(openSync(file, 'r'));
     } catch (error) {
       // A table that the system lacks or hides counts as empty.
-      if (['ENOENT', 'EACCES'].includes((error as NodeJS.ErrnoException).code!)) continue;
+      if (['ENOENT', 'ENOTDIR', 'EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code!)) continue;
       for (const descriptor of descriptors) closeSync(descriptor);
       throw error;
     }

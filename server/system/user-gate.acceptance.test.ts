@@ -1,4 +1,4 @@
-/** Goal: the gate admits everybody only if the kernel can name nobody. Method: real connections, changed machines. */
+/** Goal: the gate admits only users that the kernel has named. Method: real connections, changed machines. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
@@ -47,18 +47,19 @@ test.each([
   expect([await gate.prepare(), await gate.check(await accepted())]).toEqual([undefined, refusal]);
 });
 
-test('with an empty table, as in WSL 1, everybody is admitted with a warning', async () => {
-  const gate = gateOf(async () => '');
-  expect([await gate.prepare(), await gate.check(await accepted())]).toEqual([
-    expect.stringMatching(/WSL 1/),
-    undefined,
-  ]);
+test.each([
+  ['WSL 1', {}],
+  ['this system', { userId: () => undefined }],
+])('if %s does not tell who connects, nobody is admitted, and a server needs a token', async (system, machine) => {
+  const gate = gateOf(async () => '', machine);
+  expect(await gate.check(await accepted())).toContain(system);
+  expect([await gate.needsToken({}), await gate.needsToken({ allowOtherUsers: true })]).toEqual([true, false]);
 });
 
 test.each([
   ['0 0 4294967295\n', undefined],
   ['65534 1000 1\n', expect.stringMatching(/user namespace/)],
-])('the overflow user is warned only if the namespace hides other users: %j', async (map, warning) => {
+])('the overflow user needs a token only if the namespace hides other users: %j', async (map, warning) => {
   const read = (file: string): string => (file.endsWith('uid_map') ? map : '65534\n');
   expect(await gateOf(() => tablesOf(65_534), { userId: () => 65_534, read }).prepare()).toEqual(warning);
 });

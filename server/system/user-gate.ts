@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { type AddressInfo, createConnection, createServer, type Socket } from 'node:net';
 
-import { openSocketTables, SocketOwners } from './socket-owner';
+import { openSocketTables, ROOT_USER, SocketOwners } from './socket-owner';
 import { SYSTEM_CALLS } from './system-calls';
 
 /** What the gate needs from the machine. Tests replace it. */
 export interface GateMachine {
-  /** The effective user of this process. `undefined` on other systems than Linux, where the gate admits everybody. */
+  /** The effective user of this process. `undefined` on other systems than Linux, which do not tell who connects. */
   readonly userId: () => number | undefined;
   readonly openTables: typeof openSocketTables;
   readonly read: (file: string) => string | undefined;
@@ -18,10 +18,12 @@ const THIS_MACHINE: GateMachine = {
   read: (file) => SYSTEM_CALLS.read(file),
 };
 
-const ROOT = 0;
 const ALLOW_OTHER_USERS = 'To admit other users, its owner starts it with --allow-other-users';
 
-/** Keeps other users of the machine away from a server that has no token. It admits the server's own user and root. */
+/**
+ * Keeps other users of the machine away from a server that has no token. It admits the server's own user and root. If
+ * the system does not tell who connects, it admits nobody, so a server there needs a token.
+ */
 export class UserGate {
   private owners: SocketOwners | undefined;
   /** The result of `findLimitation`. It is missing until that has succeeded. */
@@ -31,11 +33,15 @@ export class UserGate {
 
   /**
    * Call it before the server listens, while the process still has free descriptors. If it fails, `check` tries again.
-   * @returns a warning for the owner, if the gate has to admit everybody on this Linux machine
+   * @returns why the gate cannot tell users apart on this machine; `undefined` if it can
    */
-  async prepare(): Promise<string | undefined> {
-    const limitation = await this.knownLimitation().catch(() => undefined);
-    return limitation && `Warning: every user of this machine can read and write the data, because ${limitation}.`;
+  prepare(): Promise<string | undefined> {
+    return this.knownLimitation().catch(() => undefined);
+  }
+
+  /** Whether a server that has no token of the user's choice must demand one, because the gate cannot work. */
+  async needsToken({ allowOtherUsers }: { readonly allowOtherUsers?: boolean | undefined }): Promise<boolean> {
+    return allowOtherUsers !== true && (await this.prepare()) !== undefined;
   }
 
   /**
@@ -47,14 +53,29 @@ export class UserGate {
   async check(socket: Socket, remedy = ALLOW_OTHER_USERS): Promise<string | undefined> {
     const userId = this.machine.userId();
     try {
-      if (userId === undefined || (await this.knownLimitation()) !== undefined) return undefined;
+      const limitation = await this.knownLimitation();
+      if (limitation !== undefined) return `the server admits only its own user, but ${limitation}. ${remedy}`;
       const owner = await this.owners!.find(socket);
-      if (owner === userId || owner === ROOT) return undefined;
+      if (owner === userId || owner === ROOT_USER) return undefined;
       if (owner === 'closed') socket.destroy();
       const origin = typeof owner === 'number' ? `uid ${owner}` : 'no program of this machine';
       return `the server admits only its own user (uid ${userId}), but this connection comes from ${origin}. ${remedy}`;
     } catch (error) {
       return `the server admits only its own user, and cannot find out who connects: ${(error as Error).message}`;
+    }
+  }
+
+  /**
+   * Whether the peer of a connection, which has stopped sending, can still receive. TCP does not tell that.
+   * @returns `undefined` if it cannot be known. A peer on another machine looks like one that has closed, so it must not
+   *   be asked about
+   */
+  async canPeerReceive(socket: Socket): Promise<boolean | undefined> {
+    try {
+      if ((await this.knownLimitation()) !== undefined) return undefined;
+      return typeof (await this.owners!.find(socket)) === 'number';
+    } catch {
+      return undefined;
     }
   }
 
@@ -72,7 +93,7 @@ export class UserGate {
    */
   private async findLimitation(): Promise<string | undefined> {
     const userId = this.machine.userId();
-    if (userId === undefined) return undefined;
+    if (userId === undefined) return 'this system does not tell who connects';
     this.owners ??= new SocketOwners(this.machine.openTables());
     if (!(await showsOwnConnection(this.owners))) return '/proc/net/tcp does not show who connects, as in WSL 1';
     // In a user namespace, all users without a mapping appear as the overflow user: see user_namespaces(7).

@@ -24,6 +24,7 @@ import { DIRECT_CONNECTION } from '#server/grpc/channel/relayed-connection';
 import { TestAuthority } from '#server/grpc/testing/certificates';
 import { freePorts } from '#server/supervisor/free-ports';
 import { SqlClient } from '#sql/protocol/sql-client';
+import { loginAndQuery } from '#sql/testing/login-and-query';
 import { CheckoutProgram } from '#tools/release/checkout-program';
 
 const STRANGER = { uid: 54_321, gid: 54_321, cwd: '/' };
@@ -120,6 +121,23 @@ withStranger.test.each([
 ])('sql admits a second user only with the option: %j', async (options, expected) => {
   await typekv.start(['sql', '--memory', '--solution=reference', `--port=${port}`, ...options], 'serves');
   expect([await logIn(await asStranger(port)), await logIn(port)]).toEqual([expected, 'answered']);
+});
+
+withStranger.test("a half-closed connection gets its answer only if it is the owner's", async () => {
+  await typekv.run([...CLUSTER, `--base-port=${port}`]);
+  await typekv.start(['sql', '--solution=reference', `--port=${port + 1}`], 'serves');
+  const send = (at: number, input: Buffer | string, user?: typeof STRANGER): string => {
+    const script = `net.connect(${at}, '127.0.0.1').end(fs.readFileSync(0)).pipe(process.stdout)`;
+    return String(spawnSync(process.execPath, ['-e', script], { input, ...user }).stdout);
+  };
+  const query = loginAndQuery('SELECT SLEEP(0.2), 4700 + 11');
+  expect([send(port + 1, query), send(port + 1, query, STRANGER)]).toEqual([expect.stringContaining('4711'), REFUSAL]);
+  const control = readControlFile(join(folder, '.cluster'))!.port;
+  const request = `GET /metrics HTTP/1.1\r\nHost: 127.0.0.1:${control}\r\n\r\n`;
+  expect([send(control, request), send(control, request, STRANGER)].map((answer) => answer.split(' ')[1])).toEqual([
+    '200',
+    '403',
+  ]);
 });
 
 withStranger.test('with a token, a second user who has it is admitted, and the option is refused', async () => {

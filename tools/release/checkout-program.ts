@@ -27,12 +27,12 @@ export class CheckoutProgram {
     throw new Error(`typekv ${words.join(' ')} has ended with ${child.exitCode}:\n${printed()}`);
   }
 
-  /** Starts a command that runs until `stop`, and waits until it prints `text`. */
-  start(words: readonly string[], text: string): Promise<void> {
+  /** Starts a command that runs until `stop`, and waits until it prints `text`. Returns what it has printed by then. */
+  start(words: readonly string[], text: string): Promise<string> {
     const server = this.spawn(words);
     this.servers.push(server);
     return new Promise((resolve, reject) => {
-      server.child.stdout!.on('data', () => server.printed().includes(text) && resolve());
+      server.child.stdout!.on('data', () => server.printed().includes(text) && resolve(server.printed()));
       void server.ended.then(() => reject(new Error(`typekv ${words.join(' ')} has ended:\n${server.printed()}`)));
     });
   }

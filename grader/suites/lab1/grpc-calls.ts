@@ -1,6 +1,7 @@
 import type { ServiceError } from '@grpc/grpc-js';
 
 import { GrpcRawClient } from '#server/grpc/client/grpc-raw-client';
+import { newToken } from '#server/directory/local-token';
 import { startServer } from '#server/grpc/serve/serve';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ModuleScope } from '#harness/simulation/code-source';
@@ -19,8 +20,10 @@ const PROPERTY = 'gRPC';
 export async function callOverGrpc(code: ModuleScope, overlooked: Overlooked = []): Promise<void> {
   const node = makeRawNode(code, new MemEngine());
   await node.start();
-  const server = await startServer({ listen: '127.0.0.1:0', handlers: node });
-  const client = new GrpcRawClient(server.address);
+  // A token keeps other users out on every system.
+  const security = { token: newToken() };
+  const server = await startServer({ listen: '127.0.0.1:0', handlers: node, security });
+  const client = new GrpcRawClient(server.address, undefined, security);
   try {
     await sendEachRequest(client, overlooked);
   } finally {

@@ -1,3 +1,4 @@
+import { findLocalToken } from '#server/directory/local-token';
 import { formatListenAddress } from '#server/grpc/listen-address';
 import { type ClusterStatus, isComplete } from '#server/supervisor/cluster-status';
 
@@ -55,6 +56,8 @@ export class Machines {
   /** Lets new machines join at the same time. */
   async join(count: number): Promise<void> {
     const words = ['join', this.stores.at(-1)!.address, ...REGION_SIZE];
+    const tokenFile = findLocalToken(this.all.at(-1)!.directory);
+    if (tokenFile !== undefined) words.push('--token-file', tokenFile);
     this.all.push(...(await Promise.all(Array.from({ length: count }, () => this.make(1, words)))));
   }
 

@@ -29,6 +29,7 @@ const FIRST_LINE_BYTES_MAX = 100;
 export class Network {
   private readonly server = createServer((socket) => void this.accept(socket));
   private readonly sockets = new Set<Socket>();
+  private storesHaveToken = false;
   private readonly links = new Map<string, DirectedLink>();
   /** Applies the current fault to a link. Links that are first used during a fault get it too. */
   private disturb: (link: DirectedLink) => void = () => undefined;
@@ -38,7 +39,7 @@ export class Network {
 
   /** @throws Error if the port is taken */
   async open(port: number): Promise<void> {
-    await USER_GATE.prepare();
+    this.storesHaveToken = await USER_GATE.needsToken({});
     this.server.listen(port, '127.0.0.1');
     await once(this.server, 'listening');
   }
@@ -122,8 +123,8 @@ export class Network {
 
   private async accept(socket: Socket): Promise<void> {
     this.add(socket);
-    // The stores see the user of the proxy, so it must not carry the connections of other users.
-    if ((await USER_GATE.check(socket)) !== undefined) return void socket.destroy();
+    // Stores without a token see the user of the proxy, so it must not carry the connections of other users.
+    if (!this.storesHaveToken && (await USER_GATE.check(socket)) !== undefined) return void socket.destroy();
     let head = Buffer.alloc(0);
     const read = (): void => {
       head = Buffer.concat([head, (socket.read() as Buffer | null) ?? Buffer.alloc(0)]);

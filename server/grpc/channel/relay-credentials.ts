@@ -3,7 +3,7 @@ import { connect } from 'node:tls';
 import { CallCredentials, ChannelCredentials, type experimental } from '@grpc/grpc-js';
 
 import type { ConnectionProblem } from '#cluster/client/connection-problem';
-import { identityCheck, secureContextOf, type Security, tokenCredentials } from '#server/grpc/security';
+import { identityCheck, secureContextOf, type Security, tokenCredentials, usesTls } from '#server/grpc/security';
 import { certificateProblem, CLOSED_WITH_TLS, socketProblem } from './causes';
 
 interface HandshakeListener {
@@ -17,7 +17,7 @@ interface HandshakeListener {
  * of a caller to which grpc-js shows its socket, and because grpc-js would keep only the text of an error.
  */
 export class RelayCredentials extends ChannelCredentials {
-  /** @param security without it, the connection is not encrypted */
+  /** @param security without it, the connection has neither TLS nor a token */
   constructor(
     private readonly address: string,
     private readonly security: Security | undefined,
@@ -27,7 +27,7 @@ export class RelayCredentials extends ChannelCredentials {
   }
 
   _isSecure(): boolean {
-    return this.security !== undefined;
+    return usesTls(this.security);
   }
 
   _equals(other: ChannelCredentials): boolean {
@@ -40,7 +40,7 @@ export class RelayCredentials extends ChannelCredentials {
     return {
       connect: async (socket) => {
         this.listener.connected(socket);
-        if (security === undefined) return { socket, secure: false };
+        if (!usesTls(security)) return { socket, secure: false };
         return { socket: await this.encrypt(socket, security), secure: true };
       },
       waitForReady: () => Promise.resolve(),

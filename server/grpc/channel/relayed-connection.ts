@@ -5,7 +5,7 @@ import type { ConnectionProblem } from '#cluster/client/connection-problem';
 import { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import { expectIdentity, type StoreOfCluster } from '#server/grpc/check-identity';
 import { STORE_MESSAGE_LIMITS } from '#server/grpc/limits';
-import type { Security } from '#server/grpc/security';
+import { type Security, usesTls } from '#server/grpc/security';
 import { CLOSED, CLOSED_WITH_TLS, CLOSED_WITHOUT_TLS, NO_RELAY, SILENT, socketProblem } from './causes';
 import { Deadline } from './deadline';
 import { dial } from './dial';
@@ -49,7 +49,7 @@ const TRANSFER_BYTES = 1024;
 export interface StoreTarget {
   /** `host:port` */
   readonly address: string;
-  /** Without it, the connection is not encrypted. */
+  /** Without it, the connection has neither TLS nor a token. */
   readonly security?: Security | undefined;
   /** The store that each call must reach. Default: whichever answers. */
   readonly wanted?: StoreOfCluster | undefined;
@@ -120,7 +120,7 @@ export class RelayedConnection {
   }
 
   private get closedInHandshake(): ConnectionProblem {
-    return this.target.security === undefined ? CLOSED_WITHOUT_TLS : CLOSED_WITH_TLS;
+    return usesTls(this.target.security) ? CLOSED_WITH_TLS : CLOSED_WITHOUT_TLS;
   }
 
   private fail(problem: ConnectionProblem): void {

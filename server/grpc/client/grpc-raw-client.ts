@@ -7,6 +7,7 @@ import type { RawGetResponse, RawScanResponse } from '#kit/wire/kvrpc';
 import { NO_ANSWER } from '#server/grpc/channel/causes';
 import { StoreChannel } from '#server/grpc/channel/store-channel';
 import { MESSAGE_LIMITS } from '#server/grpc/limits';
+import type { Security } from '#server/grpc/security';
 
 export interface RawKey {
   /** The column family. Default: `default`. */
@@ -39,8 +40,9 @@ export class GrpcRawClient {
   constructor(
     address: string,
     private readonly timeoutMs = DEFAULT_TIMEOUT_MS,
+    security?: Security,
   ) {
-    this.channel = new StoreChannel({ address, limits: MESSAGE_LIMITS });
+    this.channel = new StoreChannel({ address, security, limits: MESSAGE_LIMITS });
   }
 
   /** The value of the key; `undefined` if the key does not exist. */

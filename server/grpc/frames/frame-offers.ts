@@ -5,7 +5,7 @@ import { TLSSocket } from 'node:tls';
 import { Metadata } from '@grpc/grpc-js';
 
 import { bytesOf } from '#kit/bytes';
-import { type Security, secureContextOf } from '#server/grpc/security';
+import { type Security, secureContextOf, usesTls } from '#server/grpc/security';
 import { FRAMES_HEADER, FrameSocket, WITH_ACKS } from './frame-socket';
 
 /** The store's side of a gRPC stream. */
@@ -55,8 +55,10 @@ export class FrameOffers {
   /** Takes a connection whose first byte, `FRAMES_MARK`, was read. Without a valid ticket, it is closed. */
   accept(socket: Socket): void {
     const { security } = this;
-    const secured = security && new TLSSocket(socket, { isServer: true, secureContext: secureContextOf(security) });
-    const frames: FrameSocket = new FrameSocket(secured ?? socket, (greeting) => {
+    const stream = usesTls(security)
+      ? new TLSSocket(socket, { isServer: true, secureContext: secureContextOf(security) })
+      : socket;
+    const frames: FrameSocket = new FrameSocket(stream, (greeting) => {
       const ticket = greeting.toString('latin1');
       const offer = this.offers.get(ticket);
       if (offer === undefined) return frames.destroy();

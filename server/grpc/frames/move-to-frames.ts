@@ -6,7 +6,7 @@ import { Metadata } from '@grpc/grpc-js';
 import { dial } from '#server/grpc/channel/dial';
 import type { StoreTarget } from '#server/grpc/channel/relayed-connection';
 import { SILENCE_MS, SilenceWatch } from '#server/grpc/channel/silence-watch';
-import { identityCheck, secureContextOf } from '#server/grpc/security';
+import { identityCheck, secureContextOf, usesTls } from '#server/grpc/security';
 import { FRAMES_HEADER, FRAMES_MARK, FrameSocket, WITH_ACKS } from './frame-socket';
 
 /** Adds the request for a ticket to the headers of a new stream. */
@@ -70,7 +70,7 @@ function presentTicket({ socket, watch, ticket, target }: Attempt, accepted: (fr
   };
   socket.write(Uint8Array.of(FRAMES_MARK), (error) => {
     if (error || socket.destroyed) return;
-    if (security === undefined) return greet(socket);
+    if (!usesTls(security)) return greet(socket);
     const secured = connectSecurely({ socket, secureContext: secureContextOf(security), ...identityCheck(address) });
     // The ticket is a secret: it is sent only after the store's certificate was checked.
     secured.on('error', () => undefined).once('secureConnect', () => greet(secured));

@@ -7,7 +7,7 @@ import { MESSAGE_LIMITS, STORE_MESSAGE_LIMITS } from '#server/grpc/limits';
 import { addRawService } from '#server/grpc/client-methods';
 import { addReflection } from './reflection-service';
 import { type RunningServer, runServer } from './run-server';
-import { requireToken, type Security, serverCredentials } from '#server/grpc/security';
+import { requireToken, type Security, serverCredentials, usesTls } from '#server/grpc/security';
 import { requireIdentity, type StoreOfCluster } from '#server/grpc/check-identity';
 import { type Admission, ServerConnections } from './server-connections';
 import { type StoreHandlers, StoreService } from './store-service';
@@ -16,11 +16,11 @@ export interface ServerOptions<Handlers> extends Admission {
   /** `host:port`; port 0 takes any free one; `[::1]:port` for IPv6. */
   readonly listen: string;
   readonly handlers: Handlers;
+  /** The credentials. With them, the token decides instead of the user. Only a store can have TLS. */
+  readonly security?: Security | undefined;
 }
 
 export interface StoreServerOptions extends ServerOptions<StoreHandlers> {
-  /** The cluster's credentials. With them, connections are encrypted, and the token decides instead of the user. */
-  readonly security?: Security;
   /** This store and its cluster. Calls that are meant for another one are rejected. Default: no call is checked. */
   readonly identity?: StoreOfCluster;
   /** Returns the state of the store, for `INSPECT`. */
@@ -44,9 +44,16 @@ const STORE_OPTIONS = { ...STORE_MESSAGE_LIMITS, 'grpc.enable_channelz': 0 };
  * @throws TypeKVError `InvalidArgument` if `listen` is not an address
  * @throws ListenError if the port is taken, or this user may not use it
  */
-export async function startServer({ listen, handlers, ...admission }: ServerOptions<RawCalls>): Promise<RunningServer> {
-  const connections = new ServerConnections(admission);
-  const server = new Server(connections.options(MESSAGE_LIMITS));
+export async function startServer({
+  listen,
+  handlers,
+  security,
+  allowOtherUsers,
+  refused = () => undefined,
+}: ServerOptions<RawCalls>): Promise<RunningServer> {
+  const interceptors = security ? [requireToken(security, refused)] : [];
+  const connections = new ServerConnections({ allowOtherUsers: security !== undefined || allowOtherUsers, refused });
+  const server = new Server(connections.options({ ...MESSAGE_LIMITS, interceptors }));
   addRawService(server, handlers);
   const health = describe(server, [STORE_SERVICE_NAME]);
   return runServer(server, listen, { graceMs: STOP_GRACE_MS, endCalls: () => health.stop(), connections });
@@ -86,7 +93,7 @@ export async function startStoreServer({
     offers.withdrawAll();
     service.stop(STORE_STOP_GRACE_MS);
   };
-  const credentials = security && serverCredentials(security);
+  const credentials = usesTls(security) ? serverCredentials(security) : undefined;
   const acceptFrames = offers.accept.bind(offers);
   return runServer(server, listen, { graceMs: STORE_STOP_GRACE_MS, endCalls, credentials, connections, acceptFrames });
 }

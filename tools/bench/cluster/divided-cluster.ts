@@ -4,6 +4,7 @@ import { bootstrap } from '#cluster/store/disk/bootstrap';
 import { CLUSTER_ID } from '#server/connect/scheduler-access';
 import { writeClusterFile } from '#server/directory/cluster-file';
 import { LevelEngine } from '#server/leveldb/level-engine';
+import { USER_GATE } from '#server/system/user-gate';
 import { LocalCluster } from '#server/supervisor/local-cluster';
 import type { StoreProgram } from '#server/supervisor/supervised-store';
 
@@ -34,5 +35,13 @@ export async function makeDividedCluster(options: DividedClusterOptions): Promis
   }
   const addresses = new Map(ids.map((id) => [id, `127.0.0.1:${basePort + id - 1}`]));
   writeClusterFile(directory, { addresses, initialized: new Set(ids) });
-  return new LocalCluster(options);
+  return new LocalCluster({ ...options, allowOtherUsers: await isOpenToOthers() });
+}
+
+/**
+ * Whether the servers of a benchmark do without the token that this system would need. Their data are generated, and
+ * load generators such as sysbench would take a password only on their command line.
+ */
+export function isOpenToOthers(): Promise<boolean> {
+  return USER_GATE.needsToken({});
 }

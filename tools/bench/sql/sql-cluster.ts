@@ -3,7 +3,7 @@ import { Commands } from '#operations/torture/machines/commands';
 import { startSqlServer } from '#operations/torture/sql-transfers';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
 import { startsOf } from '#tools/bench/cluster/benched-regions';
-import { makeDividedCluster } from '#tools/bench/cluster/divided-cluster';
+import { isOpenToOthers, makeDividedCluster } from '#tools/bench/cluster/divided-cluster';
 
 const STORES = 3;
 export const SQL_CLUSTER_PORTS = STORES + 1;
@@ -39,7 +39,8 @@ export class SqlCluster {
     const program = storeProgram('reference');
     this.cluster = await makeDividedCluster({ directory, stores: STORES, starts: startsOf(1), basePort, program });
     await this.cluster.start();
-    await startSqlServer({ commands, directory, port: basePort + STORES, solution: 'reference' });
+    const allowOtherUsers = await isOpenToOthers();
+    await startSqlServer({ commands, directory, port: basePort + STORES, solution: 'reference', allowOtherUsers });
     return basePort + STORES;
   }
 }
