@@ -102,20 +102,15 @@ export async function findCluster(
   }
   const file = readClusterFile(directory);
   if (file === undefined) return undefined;
-  const localTokenFile = ca === undefined ? tokenFile : undefined;
-  if (localTokenFile !== undefined && file.network?.security !== undefined) throw new ClusterError(BOTH_FILES);
+  // Without TLS, the directory's own token counts. A given one may be for the other cluster of a copy.
+  if (file.network?.security !== undefined && ca === undefined && tokenFile !== undefined)
+    throw new ClusterError(BOTH_FILES);
   const identity = file.identity ?? UPGRADED;
   const seeds = async (): Promise<StoreAddresses> => {
     const now = readClusterFile(directory);
     return now !== undefined && canBeSameCluster(identity, now.identity ?? UPGRADED) ? allAddresses(now) : new Map();
   };
-  return {
-    ...file,
-    identity,
-    seeds,
-    ...(localTokenFile && { localTokenFile }),
-    ...(file.network && security && { network: { ...file.network, security } }),
-  };
+  return { ...file, identity, seeds, ...(file.network && security && { network: { ...file.network, security } }) };
 }
 
 /**

@@ -32,8 +32,11 @@ export interface RunOptions {
 /** The time after the grace period in which the ends of streams are still sent, in milliseconds. */
 const FLUSH_MS = 100;
 
-/** TCP keepalive closes the connections of a machine that has disappeared. */
-const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000 };
+/**
+ * TCP keepalive closes the connections of a machine that has disappeared. Nothing is read until a connection is
+ * admitted, or the end of a half-closed one would arrive before its call was answered.
+ */
+const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000, pauseOnConnect: true };
 
 /**
  * Starts a server. Completes when clients can connect.

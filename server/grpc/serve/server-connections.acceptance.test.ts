@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { connectivityState } from '@grpc/grpc-js';
@@ -102,7 +103,7 @@ function bytesOfPut(): Buffer {
   };
   const headers = [':method POST', ':scheme http', ':authority store', ':path /tinykvpb.TinyKv/RawPut']
     .concat('content-type application/grpc')
-    .flatMap((header) => [0, ...header.split(' ').flatMap((text) => [text.length, ...Buffer.from(text)])]);
+    .flatMap((header) => [0, ...header.split(' ').flatMap((word) => [word.length, ...Buffer.from(word)])]);
   const frames = [...frame(4, 0, 0, []), ...frame(1, 4, 1, headers), ...frame(0, 1, 1, [0, 0, 0, 0, 0])];
   return Buffer.from([...Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), ...frames]);
 }
@@ -127,6 +128,16 @@ test.each([
     expect(rawPut).toHaveBeenCalledTimes(puts);
   },
 );
+
+test.each([false, true])('with allowOtherUsers %s, a half-closed connection gets its answer', async (allow) => {
+  const rawPut = async () => RawPutResponse.create({ error: 'the answer' });
+  const options = { listen: '127.0.0.1:0', handlers: { ...handlers, calls: { rawPut } }, allowOtherUsers: allow };
+  const server = await startStoreServer(options);
+  const socket = await silentSocket(server.address);
+  const received = await text(socket.end(bytesOfPut()));
+  await server.stop();
+  expect(received).toContain('the answer');
+});
 
 test('connections that wait or are refused replace no admitted one, and a stop closes them', async () => {
   jest.spyOn(THIS_SYSTEM, 'connectionsMax').mockReturnValue(1);

@@ -46,11 +46,12 @@ export class ServerConnections {
     return { ...others, 'grpc.max_connection_idle_ms': IDLE_MS, interceptors };
   }
 
-  /** Takes a connection that was just accepted. @param serve is called if the connection is admitted */
+  /** Takes a connection that was just accepted, and may be paused. @param serve is called if the connection is admitted */
   accept(socket: Socket, serve: (socket: Socket) => void): void {
     const peer = `${socket.remoteAddress}:${socket.remotePort}`;
     const admit = (): void => {
       this.add(socket, peer);
+      startReading(socket);
       serve(socket);
     };
     if (this.admission.allowOtherUsers === true) return admit();
@@ -59,6 +60,7 @@ export class ServerConnections {
       if (socket.destroyed) return;
       if (refusal === undefined) return admit();
       this.limit.removeWaiting(socket);
+      startReading(socket);
       this.refused.add(socket, refusal);
       this.admission.refused?.(refusal, peer);
     });
@@ -98,4 +100,9 @@ export class ServerConnections {
       start: (next) => next({ onReceiveMetadata: pass, onReceiveMessage: pass }),
     });
   };
+}
+
+/** Unlike `resume`, this drops no data if the socket has no listener yet. */
+function startReading(socket: Socket): void {
+  socket.read(0);
 }
