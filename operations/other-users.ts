@@ -1,9 +1,7 @@
 /** What `cluster`, `serve` and `sql` share about other users of the machine. `UserGate` does the check itself. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-
 import { Option } from 'commander';
+
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 
 export function allowOtherUsersOption(): Option {
   return new Option(
@@ -17,7 +15,7 @@ export const WITH_TOKEN = 'with a token, which admits every user who has it';
 
 /** A private folder for the secret of a server that has no directory. It is deleted when the process exits. */
 export function temporarySecretFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-login-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  const folder = makeTemporaryFolder('typekv-login-');
+  process.once('exit', () => discardFiles(folder));
   return folder;
 }
