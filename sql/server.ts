@@ -26,7 +26,7 @@ export interface SqlServerOptions extends SqlNodeOptions {
    * message for the client. Default: all are admitted.
    */
   readonly checkPeer?: (socket: Socket) => Promise<string | undefined>;
-  /** Whether a client that has stopped sending can still receive; `undefined` if that is not known. Default: unknown. */
+  /** Whether a client that has stopped sending can still receive. Default: that is not known. */
   readonly canPeerReceive?: CanPeerReceive;
 }
 
@@ -100,7 +100,7 @@ export class SqlServer {
     void connection.serve().then(() => this.loggedIn.has(socket) && this.addWaiting(socket));
   }
 
-  /** A client that has stopped sending gets its answers, as in MySQL. But the statement of one that is gone must end. */
+  /** A client that has stopped sending gets its answers. But the statement of one that is gone must end. */
   private async closeWhenGone(socket: Socket): Promise<void> {
     await untilPeerIsGone(socket, this.options.canPeerReceive);
     this.close(socket);

@@ -159,8 +159,8 @@ function hasTls({ ca, cert, key, directory }: Flags): boolean {
 }
 
 /**
- * Without TLS, `--token-file` names the token that the directories of a cluster share. For a single directory that needs
- * none, the flags stay as they are, so that the start asks for the missing files of TLS.
+ * Without TLS, `--token-file` names the token that the directories of a cluster share. For a single directory that
+ * needs none, the flags stay as they are, so that the start asks for the missing files of TLS.
  */
 async function withSharedToken(flags: Flags, at?: string): Promise<Flags> {
   if (hasTls(flags)) return flags;

@@ -17,7 +17,7 @@ export interface StoreProcessOptions {
   readonly listen?: string;
   /** The files with the TLS certificates and the token. Default: connections are not encrypted. */
   readonly security?: SecurityFiles;
-  /** The file with the token that a store without `security` sends. It demands the token too, if `UserGate` cannot work. */
+  /** The file with the token that a store without `security` sends. It also demands it, if `UserGate` cannot work. */
   readonly localTokenFile?: string | undefined;
   /** Whether a store without `security` admits other users of the machine. Default: see `UserGate`. */
   readonly allowOtherUsers?: boolean | undefined;

@@ -32,8 +32,8 @@ export async function prepareLocalToken(options: AccessOptions, network?: Networ
   throw new ClusterError(
     `${await USER_GATE.prepare()}, so the stores need a token, and it must be the same in all directories of this ` +
       'cluster. Write at least 16 random letters and digits into a private file, and start each directory once with ' +
-      `--token-file FILE. If a directory has the file ${LOCAL_TOKEN_NAME}, use that one. While stores without the token ` +
-      'run, also add --allow-other-users, which lets every user of this machine read and write the data',
+      `--token-file FILE. If a directory has the file ${LOCAL_TOKEN_NAME}, use that one. While stores without the ` +
+      'token run, also add --allow-other-users, which lets every user of this machine read and write the data',
   );
 }
 

@@ -67,8 +67,8 @@ export class UserGate {
 
   /**
    * Whether the peer of a connection, which has stopped sending, can still receive. TCP does not tell that.
-   * @returns `undefined` if it cannot be known. A peer on another machine looks like one that has closed, so it must not
-   *   be asked about
+   * @returns `undefined` if it cannot be known. A peer on another machine looks like one that has closed, so it must
+   *   not be asked about
    */
   async canPeerReceive(socket: Socket): Promise<boolean | undefined> {
     try {

@@ -1,6 +1,6 @@
 /**
- * TCP shows the same end of the input for a client that is gone, and for one that has only stopped sending and waits for
- * its answer, as `nc -N` does. So the server must find out in another way whether a running statement is still of use.
+ * TCP shows the same end of the input for a client that is gone, and for one that has only stopped sending and waits
+ * for its answer, as `nc -N` does. So the server must find out in another way whether a statement is still of use.
  */
 import type { Socket } from 'node:net';
 import { setTimeout } from 'node:timers/promises';

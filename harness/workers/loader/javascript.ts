@@ -11,7 +11,7 @@ import { loadTool } from '#harness/workers/loader/load-tool';
 import { doesNotCompile } from '#harness/workers/loader/solution-error';
 import { cached, keepValuesIn } from '#harness/workers/loader/source-cache';
 import type * as TranspileFile from '#harness/workers/loader/transpile';
-import type * as UnquotableFile from '#harness/workers/loader/unquotable';
+import type * as UnquotableFile from '#harness/workers/loader/assumed/unquotable';
 
 /**
  * Compiles TypeScript in Node, runs the result, and maps positions in the compiled code back to the source.
@@ -52,7 +52,7 @@ export function evaluate(file: string, text: string, isSecret = false): unknown 
 /** Loads the rewriting only if a file has changed, because its parser takes long to load. */
 function loadUnquotable(): typeof UnquotableFile {
   // eslint-disable-next-line @typescript-eslint/no-require-imports
-  return loadTool(() => require('#harness/workers/loader/unquotable') as typeof UnquotableFile);
+  return loadTool(() => require('#harness/workers/loader/assumed/unquotable') as typeof UnquotableFile);
 }
 
 /**

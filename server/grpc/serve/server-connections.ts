@@ -46,7 +46,7 @@ export class ServerConnections {
     return { ...others, 'grpc.max_connection_idle_ms': IDLE_MS, interceptors };
   }
 
-  /** Takes a connection that was just accepted, and may be paused. @param serve is called if the connection is admitted */
+  /** Takes a new connection, which may be paused. @param serve is called if the connection is admitted */
   accept(socket: Socket, serve: (socket: Socket) => void): void {
     const peer = `${socket.remoteAddress}:${socket.remotePort}`;
     const admit = (): void => {

@@ -1,9 +1,9 @@
 /**
- * Goal: no error of V8 quotes assumed code, and that code does the same as before. Method: compile each example with and
- * without `isAssumed`. Only the second may show the word `secret`.
+ * Goal: no error of V8 quotes assumed code, and that code does the same as before. Method: compile each example with
+ * and without `isAssumed`. Only the second may show the word `secret`.
  */
-import { compileModule } from './compile';
-import { originalLine, toJavaScript } from './javascript';
+import { compileModule } from '#harness/workers/loader/compile';
+import { originalLine, toJavaScript } from '#harness/workers/loader/javascript';
 import { unquotable } from './unquotable';
 
 type Subject = (value?: unknown) => unknown;
@@ -79,7 +79,9 @@ test.each([
 test.each([
   'return { n: 2, get() { return this.n; } }.get();',
   'return [secret?.a.b(), secret?.(), secret?.[1](), ({ n: 2, get() { return this.n; } }?.get)()];',
-  'class A { n = 1; get() { return this.n; } } class B extends A { constructor() { super(); } get() { return super.get() + 1; } } return new B().get();',
+  `class A { n = 1; get() { return this.n; } }
+   class B extends A { constructor() { super(); } get() { return super.get() + 1; } }
+   return new B().get();`,
   'const f = () => 1, C = class {}; return [f.name, C.name, (() => ({ a: 1 }))(), (() => new C)() instanceof C];',
   'function* both() { yield* [1, 2]; } const [first, ...rest] = both(); return { first, ...rest };',
   'return new (class { #n = 3; #get() { return this.#n; } value = this.#get(); })().value;',

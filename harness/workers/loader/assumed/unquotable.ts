@@ -12,7 +12,7 @@
  */
 import { type AnyNode, parse } from 'acorn';
 
-import { shiftMappings } from '#harness/workers/loader/shift-source-map';
+import { shiftMappings } from '#harness/workers/loader/assumed/shift-source-map';
 import { childrenOf, type Insertion, withInsertions } from '#harness/workers/loader/syntax-tree';
 
 /** V8 shortens the source of a function only if it has more than 128 characters. */
@@ -97,7 +97,7 @@ function isPattern({ type }: AnyNode): boolean {
   return type === 'ObjectPattern' || type === 'ArrayPattern';
 }
 
-/** A method must stay a member of its object, or it would lose its `this`. And parentheses would end an optional chain. */
+/** A method must stay a member of its object to keep its `this`. And parentheses would end an optional chain. */
 function partsOfCallee(callee: AnyNode): readonly AnyNode[] {
   if (callee.type === 'ChainExpression') return partsOfCallee(callee.expression);
   if (callee.type !== 'MemberExpression') return callee.type === 'Super' || isInOptionalChain(callee) ? [] : [callee];

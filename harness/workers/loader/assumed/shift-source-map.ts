@@ -3,8 +3,8 @@ import { decode, encode } from '@jridgewell/sourcemap-codec';
 import type { Insertion } from '#harness/workers/loader/syntax-tree';
 
 /**
- * The `mappings` of a source map after texts without line breaks were inserted into the compiled code. A text belongs to
- * the code that follows it.
+ * The `mappings` of a source map after texts without line breaks were inserted into the compiled code. A text belongs
+ * to the code that follows it.
  */
 export function shiftMappings(mappings: string, code: string, insertions: readonly Insertion[]): string {
   const lines = decode(mappings);
