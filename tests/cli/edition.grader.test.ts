@@ -410,12 +410,14 @@ describe('a project with a complete solution', () => {
     const original = project.read('package.json');
     project.write('package.json', JSON.stringify({ ...(JSON.parse(original) as object), type: 'module' }));
     try {
-      const script = await project.run('npx ts-node labs/lab1/raw-api.ts');
+      project.write('scripts/module.ts', "import '#labs/lab1/raw-api';");
+      const script = await project.run('npx ts-node scripts/module.ts');
       const grade = await project.run('npx typekv grade lab1 --seeds 1');
       for (const { stderr } of [script, grade]) expect(stderr).toContain('Remove "type": "module"');
       expect(grade.stdout).toContain('100 of 100 points');
     } finally {
       project.write('package.json', original);
+      rmSync(join(project.path, 'scripts', 'module.ts'));
     }
   });
 
