@@ -140,6 +140,7 @@ export const ERROR_CODES = {
   ER_ALTER_OPERATION_NOT_SUPPORTED_REASON: { code: 1846, sqlState: '0A000' },
   ER_QUERY_TIMEOUT: { code: 3024, sqlState: 'HY000' },
   ER_INVALID_JSON_TEXT_IN_PARAM: { code: 3141, sqlState: '22032' },
+  ER_INVALID_JSON_PATH: { code: 3143, sqlState: '42000' },
   ER_SECURE_TRANSPORT_REQUIRED: { code: 3159, sqlState: 'HY000' },
   ER_REGEXP_TIME_OUT: { code: 3699, sqlState: 'HY000' },
 

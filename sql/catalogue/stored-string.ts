@@ -9,7 +9,7 @@ import { type CharacterSet, UTF8MB4, printBytes } from '#sql/values/character-se
 import { collationOf } from '#sql/values/collations';
 import { toBinary, toDouble, toText } from '#sql/values/convert';
 import { type ColumnTarget, incorrectValue, throwOrWarn, tooLongAt, truncatedAt } from '#sql/values/conversion-errors';
-import { parseJson } from '#sql/values/json-text';
+import { parseJson, withoutDuplicateKeys } from '#sql/values/json-text';
 import { type SqlType, isString, isTemporal } from '#sql/values/sql-type';
 
 import { BYTES_MAX } from './column-type';
@@ -37,6 +37,7 @@ export function toStoredString(
     return membersOfText(text, type, place);
   }
   const text = textIn(characterSet, given, from, place);
+  if (type.name === 'json') return withoutDuplicateKeys(text);
   return fitText(type.name === 'char' ? withoutTrailingSpaces(text) : text, type, place);
 }
 

@@ -27,7 +27,7 @@ export interface StoreScan {
  * The version of the scan's encoding, and of the meaning of its expressions. Raise it if an expression can get another
  * value. A store rejects other versions, and the SQL server then executes the scan itself.
  */
-const VERSION = 5;
+const VERSION = 6;
 
 interface PortableScan {
   readonly version: number;

@@ -15,8 +15,9 @@ import {
   toInteger,
   toText,
 } from '#sql/values/convert';
-import { FLOAT_MAX } from '#sql/values/format-double';
-import { jsonOfValue, parseJson, printJson } from '#sql/values/json-text';
+import { FLOAT_MAX, formatDouble } from '#sql/values/format-double';
+import { jsonKey } from '#sql/values/json-order';
+import { jsonOfValue, normalized, parseJson, printJson } from '#sql/values/json-text';
 import { roundedSeconds } from '#sql/values/round-seconds';
 import { Coercibility, DATE, type SqlType, isJson, isString, isTemporal } from '#sql/values/sql-type';
 
@@ -43,7 +44,7 @@ export function cast(given: Expression, to: SqlType, length: number | undefined,
       ? checkedNumber(operand, to, session)
       : validated(operand, to, session);
   const change = conversion(operand.type, to, length, session);
-  const type = isString(to) ? { ...to, coercibility: Coercibility.IMPLICIT } : narrowed(to, operand.type);
+  const type = isString(to) ? { ...to, coercibility: Coercibility.IMPLICIT, hasCastCollation: true } : narrowed(to, operand.type);
   const found = deriveExpression(type, [source], (row) => {
     const value = source.evaluate(row);
     return value === null ? null : change(value);
@@ -76,8 +77,7 @@ function conversion(from: SqlType, to: SqlType, length: number | undefined, sess
   if (to.kind === 'integer') return castToInteger(from, to, session);
   if (to.kind === 'decimal') return castToDecimal(from, to.scale!, length ?? 10, session);
   if (to.kind === 'binary') return castToBytes(from, length, session);
-  if (isJson(to))
-    return (value) => castToJson(from.kind === 'integer' ? jsonOfValue(value, from) : toText(value, from));
+  if (isJson(to)) return castToJson(from);
   if (to.kind === 'text') return castToText(from, to, length, session);
   if (to.declared?.name === 'float')
     return (value) => Math.fround(Math.max(-FLOAT_MAX, Math.min(FLOAT_MAX, toDouble(value, from))));
@@ -187,11 +187,23 @@ function decodeLeniently(
   return decode(repaired)!;
 }
 
-function castToJson(text: string): string {
-  const json = parseJson(text);
-  if (json === undefined)
-    throw sqlError('ER_INVALID_JSON_TEXT_IN_PARAM', 'Invalid JSON text in argument 1 to function cast_as_json');
-  return printJson(json);
+/** Only MySQL has this cast, so the result has MySQL's form. */
+function castToJson(from: SqlType): Conversion {
+  const spellNumber = isString(from) && !isJson(from) ? asJsonDouble : undefined;
+  return (value) => {
+    const json = parseJson(from.kind === 'integer' ? jsonOfValue(value, from) : toText(value, from));
+    if (json === undefined)
+      throw sqlError('ER_INVALID_JSON_TEXT_IN_PARAM', 'Invalid JSON text in argument 1 to function cast_as_json');
+    return printJson(normalized(json, spellNumber));
+  };
+}
+
+/** In a text, a number with a point or an exponent is a double. It stays as it is if a double would lose digits. */
+function asJsonDouble(number: string): string {
+  if (!/[.eE]/.test(number) || !Number.isFinite(Number(number))) return number;
+  const shortest = formatDouble(Number(number));
+  if (jsonKey(shortest) !== jsonKey(number)) return number;
+  return /[.e]/.test(shortest) ? shortest : `${shortest}.0`;
 }
 
 /**

@@ -121,7 +121,9 @@ export function caseConditions(
   operation: string,
   session: SessionContext,
 ): readonly Expression[] {
-  const adapted = items.map((item) => refineConstant(operand, item, session));
+  // Unlike `=` and `IN`, `CASE` does not read 24 as the year 2024.
+  const isYear = operand.type.declared?.name === 'year';
+  const adapted = isYear ? items : items.map((item) => refineConstant(operand, item, session));
   const { types } = comparisonTypes(
     operand.type,
     adapted.map(({ type }) => type),

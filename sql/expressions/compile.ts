@@ -22,6 +22,7 @@ import { isComparison } from './comparisons';
 import type { CompileContext, SessionContext } from './compile-context';
 import { type Expression, constant, counted, hasHiddenDigits } from './expression';
 import { BOOLEAN, integerType } from './integer-types';
+import { checkDateLiteral } from './invalid-values';
 import { SYSTEM_TEXT } from './strings';
 import { existsSubquery, inSubquery, scalarSubquery } from './subquery';
 
@@ -139,6 +140,7 @@ function asCompared(
   if (!isComparison(node.operator)) return operands;
   return operands.map((operand, i) => {
     const other = operands[1 - i]!.type;
+    if ((i === 0 ? node.left : node.right).kind === 'literal') checkDateLiteral(operand, other, session);
     if (hasHiddenDigits(operand) && isExact(other)) return applyOperation({ kind: 'shown' }, [operand], session);
     const isColumn = (operand.slot !== undefined || operand.isOfOuterRow === true) && operand.type.isJsonPart !== true;
     const equalsText = ['=', '<>', '<=>'].includes(node.operator) && isString(other) && !isJson(other);

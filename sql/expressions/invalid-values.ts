@@ -5,6 +5,7 @@
 import { type SqlError, sqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 import { isMemberType, isValidDate, isValidTime, printValue, splitNumber, textToParse } from '#sql/values/convert';
+import { dateOfText } from '#sql/values/parse-temporal';
 import { type SqlType, isString, isTemporal } from '#sql/values/sql-type';
 
 import type { SessionContext } from './compile-context';
@@ -56,6 +57,22 @@ export function replaceInvalid(
   };
   // A column stays a column for the planner, so that a join can still look its values up in an index.
   return operand.isConstant ? deriveExpression(operand.type, [operand], evaluate) : { ...operand, evaluate };
+}
+
+/**
+ * As in MySQL, even a query refuses to compare a date with a literal in which no date can be found, as in
+ * `placed > 'Invalid Date'`. MariaDB would find every row. Its answer stays for the texts that programs write on purpose
+ * for the zero date, which are `''` and `'0'`.
+ * @param other the type of the other operand of `=`, `<` or a similar operator
+ * @throws SqlError ER_WRONG_VALUE
+ */
+export function checkDateLiteral(literal: Expression, other: SqlType, session: SessionContext): void {
+  if ((other.kind !== 'date' && other.kind !== 'datetime') || literal.type.kind !== 'text') return;
+  const text = literal.evaluate([]) as string;
+  if (isRejected(literal, session) || dateOfText(text) !== undefined || /^[\s0]*$/.test(text)) return;
+  // MySQL finds a date in more texts that begin with digits and a point. For it, `'31.12.2020'` is in the year 2031.
+  if (/^\s*\d+\./.test(text)) return;
+  throw sqlError('ER_WRONG_VALUE', `Incorrect ${other.kind.toUpperCase()} value: '${text.slice(0, 128)}'`);
 }
 
 /** Whether an invalid value of this operand ends the statement. */

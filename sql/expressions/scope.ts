@@ -4,7 +4,7 @@ import type { AggregateNode } from '#sql/parser/ast';
 import type { SqlType } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
-import type { Expression } from './expression';
+import { type Expression, columnReader } from './expression';
 
 /** A column that expressions can name. */
 export interface ScopeColumn {
@@ -132,7 +132,7 @@ export class Scope {
   read({ source, column }: SourceColumn): Expression {
     const { slot, type } = column;
     this.usedSlots.add(slot);
-    const evaluate: Expression['evaluate'] = (row) => row[slot]!;
+    const evaluate = columnReader(slot, type);
     const isNotNullDate = isDeclaredNotNull(column) && ['date', 'datetime'].includes(type.declared?.name ?? '');
     return { type, evaluate, uses: source.bit, isConstant: false, subqueries: [], slot, isNotNullDate };
   }
@@ -157,7 +157,8 @@ export class Scope {
   /** Looks a column up in the tables of this query only. */
   findOwn(reference: ColumnReference, place = 'field list'): SourceColumn | undefined {
     const found = this.matches(reference);
-    if (found.length > 1) throw ambiguousColumn(reference.name, place);
+    // Only an upsert can have two tables of one name. As in MySQL, the name with a database means the target then.
+    if (found.length > 1 && reference.database === undefined) throw ambiguousColumn(reference.name, place);
     return found[0];
   }
 

@@ -240,7 +240,7 @@ function parseJsonPath(tokens: TokenStream, column: ExpressionNode): ExpressionN
   if (arrow === undefined) return column;
   const path = parseLiteral(tokens);
   if (path === undefined) throw tokens.error('expected a JSON path in quotes');
-  const found = callNode(tokens, 'JSON_EXTRACT', [column, path]);
+  const found = callNode(tokens, '->', [column, path]);
   return arrow === '->' ? found : callNode(tokens, 'JSON_UNQUOTE', [found]);
 }
 

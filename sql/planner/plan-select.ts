@@ -11,7 +11,7 @@ import { Sort } from '#sql/executor/sort';
 import { applyOperation } from '#sql/expressions/apply';
 import type { SessionContext } from '#sql/expressions/compile-context';
 import type { Expression } from '#sql/expressions/expression';
-import { Scope } from '#sql/expressions/scope';
+import { Scope, type SourceColumn } from '#sql/expressions/scope';
 import type { SelectNode } from '#sql/parser/ast';
 
 import { type BuiltSources, SourceBuilder } from './build-sources';
@@ -39,8 +39,10 @@ export function planSelect(
   const select = new SelectCompiler(planner, node, built).compile();
   const { outputs, isGrouped, limit, where } = select;
   if (isGrouped && String(session.variable('sql_mode', true)).includes('ONLY_FULL_GROUP_BY')) checkFullGroupBy(select);
-  const plan = (conditions: readonly Expression[]): PlanNode => {
-    const operators = operatorsOf({ ...select, where: conditions }, session);
+  const plan = (conditions: readonly Expression[], extra: readonly SourceColumn[] = []): PlanNode => {
+    const resultSlots = new Set([...select.resultSlots, ...extra.map(({ column }) => column.slot)]);
+    const extraValues = extra.map((column) => built.scope.read(column));
+    const operators = operatorsOf({ ...select, where: conditions, resultSlots }, extraValues, session);
     return node.locks ? new ProtectReads(operators) : operators;
   };
   // Without groups, each row of the result is one row of the sources, so a condition can be tested on either.
@@ -63,11 +65,13 @@ export function planSelect(
       ...(canFilter && {
         filtered: (conditionsOn) => plan([...where, ...conditionsOn(outputs.map(({ expression }) => expression))]),
       }),
+      ...(!isGrouped && { from: { sources: built.scope.sources, withColumns: (columns) => plan(where, columns) } }),
     },
   };
 }
 
-function operatorsOf(select: CompiledSelect, session: SessionContext): PlanNode {
+/** @param extraValues follow the columns of the result. `DISTINCT` does not compare them */
+function operatorsOf(select: CompiledSelect, extraValues: readonly Expression[], session: SessionContext): PlanNode {
   const { node, built, outputs, aggregates, having, windows, order, limit, isGrouped } = select;
   const shown = (expression: Expression): Expression => applyOperation({ kind: 'shown' }, [expression], session);
   const handles = node.locks ? handlesOf(built) : [];
@@ -79,7 +83,7 @@ function operatorsOf(select: CompiledSelect, session: SessionContext): PlanNode 
   if (isGrouped) found = planGroups(found, { keys: select.groupBy.map(shown), aggregates }, built.width);
   if (having.length > 0) found = new Filter(found, having, { step: 'having' });
   for (const [i, window] of windows.entries()) found = new Ranking(found, window, built.width + aggregates.length + i);
-  const expressions = outputs.map(({ expression }) => (node.isDistinct ? shown(expression) : expression));
+  const expressions = outputs.map(({ expression }) => (node.isDistinct ? shown(expression) : expression)).concat(extraValues);
   if (usesAssignedVariables && canProjectLast(select)) {
     found = sortedAndLimited({ ...sources, node: found }, select);
     return new Project(new RowByRow(node.locks ? new LockRows(found, handles) : found), expressions);

@@ -3,7 +3,7 @@ import type { Table } from '#kit/sql/table';
 import type { Execution, PlanNode } from '#sql/executor/plan-node';
 import type { CompileContext, SessionContext } from '#sql/expressions/compile-context';
 import type { Expression } from '#sql/expressions/expression';
-import type { ColumnOrigin, Scope, SourceColumn } from '#sql/expressions/scope';
+import type { ColumnOrigin, Scope, ScopeSource, SourceColumn } from '#sql/expressions/scope';
 import type { ExpressionNode, LimitNode, OutputNode, QueryNode, SourceNode, TableName } from '#sql/parser/ast';
 import type { SqlType } from '#sql/values/sql-type';
 
@@ -32,6 +32,12 @@ export interface PlannedQuery {
    * @param conditionsOn builds the conditions from the expressions of the columns
    */
   readonly filtered?: (conditionsOn: (outputs: readonly Expression[]) => readonly Expression[]) => PlanNode;
+  /** The tables of `FROM`. Missing for a union and for groups, whose rows are no rows of the tables. */
+  readonly from?: {
+    readonly sources: readonly ScopeSource[];
+    /** Plans the query again, with the values of these columns after those of the result. */
+    withColumns(columns: readonly SourceColumn[]): PlanNode;
+  };
 }
 
 /** Learns what the names in the text of a query mean. */

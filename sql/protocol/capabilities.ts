@@ -13,12 +13,14 @@ export const CAPABILITY = {
   multipleResults: 0x20000,
   authenticationPlugin: 0x80000,
   longAuthentication: 0x200000,
+  /** Some drivers know that the text of an OK packet begins with its length only if the server has this flag. */
+  sessionTrack: 0x800000,
 } as const;
 
 export const SERVER_CAPABILITIES = Object.values(CAPABILITY).reduce((all, bit) => all | bit, 0) & ~CAPABILITY.tls;
 
 /** The status flags of the session, which are sent with each response. */
-export const STATUS = { inTransaction: 0x1, autocommit: 0x2, moreResults: 0x8 } as const;
+export const STATUS = { inTransaction: 0x1, autocommit: 0x2, moreResults: 0x8, sessionChanged: 0x4000 } as const;
 
 /** The command codes, which are the first byte of a client's packet. */
 export const COMMAND = {

@@ -8,6 +8,7 @@ import type { Packets } from './packets';
 import { Payload } from './payload';
 import { type WireColumn, wireColumn } from './result-columns';
 import type { textRow } from './result-rows';
+import { SessionTracker } from './session-tracker';
 import { encodeLabel } from './wire-text';
 
 const UNKNOWN_PARAMETER: ResultColumn = { name: '?', type: { kind: 'text' } };
@@ -22,12 +23,15 @@ interface DescribedColumns {
 export class Responses {
   /** A cached plan has the same array of columns in each execution. */
   private readonly described = new WeakMap<readonly ResultColumn[], DescribedColumns>();
+  private readonly tracker: SessionTracker | undefined;
 
   constructor(
     private readonly packets: Packets,
     private readonly session: SqlSession,
     private readonly capabilities: number,
-  ) {}
+  ) {
+    this.tracker = (capabilities & CAPABILITY.sessionTrack) === 0 ? undefined : new SessionTracker(session);
+  }
 
   /** @param hasMore whether the result of another statement follows */
   async result(result: StatementResult, encode: typeof textRow, hasMore = false): Promise<void> {
@@ -53,14 +57,17 @@ export class Responses {
   /** Sends an OK packet. */
   done(result: WriteResult = { affectedRows: 0 }, hasMore = false): void {
     const reportsFound = (this.capabilities & CAPABILITY.foundRows) !== 0;
+    const changes = this.tracker?.takeChanges();
     this.packets.compose((payload) => {
       payload
         .integer(0, 1)
         .length((reportsFound ? result.matchedRows : undefined) ?? result.affectedRows)
         .length(BigInt.asUintN(64, result.insertId ?? result.reportedId ?? 0n))
-        .integer(this.status(hasMore), 2)
+        .integer(this.status(hasMore) | (changes === undefined ? 0 : STATUS.sessionChanged), 2)
         .integer(this.warnings, 2);
-      if (result.info !== undefined) payload.text(result.info);
+      // MySQL and MariaDB send the length of the text to every client, and their own clients need it.
+      if (result.info !== undefined || changes !== undefined) payload.text(result.info ?? '');
+      if (changes !== undefined) payload.text(changes);
     });
   }
 

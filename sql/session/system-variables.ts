@@ -60,6 +60,11 @@ export const SUPPORTED_VARIABLES = {
   max_execution_time: { initial: 0n, read: integer(0n, SECONDS_MAX * 1_000n) },
   max_statement_time: { initial: 0, read: fraction(Number(SECONDS_MAX)) },
   old_mode: { initial: 'UTF8_IS_UTF8MB3', read: oldMode },
+  session_track_schema: ON,
+  session_track_system_variables: {
+    initial: 'time_zone,autocommit,character_set_client,character_set_results,character_set_connection',
+    read: text,
+  },
   sql_mode: { initial: 'STRICT_TRANS_TABLES,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION', read: sqlModes },
   sql_notes: ON,
   sql_safe_updates: OFF,

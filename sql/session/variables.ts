@@ -35,6 +35,7 @@ export class Variables {
   private readonly changed = new Map<string, Value>();
   private atLogin: readonly VariableChange[] = [];
   private cached: { readonly modes: ReadonlySet<string>; readonly characterSets: ConnectionCharacterSets } | undefined;
+  private cachedTracked: ReadonlyMap<string, string> | undefined;
 
   /**
    * @param globals the global values that were changed, which the sessions of a server share
@@ -68,6 +69,13 @@ export class Variables {
         isUtf8Mb4: this.value('old_mode') === '',
       },
     });
+  }
+
+  /** The values that `session_track_system_variables` names. It is the same map until a variable is set. */
+  get tracked(): ReadonlyMap<string, string> {
+    if (this.cachedTracked !== undefined) return this.cachedTracked;
+    const names = new Set(String(this.value('session_track_system_variables')).toLowerCase().match(/\w+|\*/g));
+    return (this.cachedTracked = new Map(this.list(false).filter(([name]) => names.has(name) || names.has('*'))));
   }
 
   /** The value of `@@name`; `undefined` if there is no such variable. */
@@ -111,6 +119,7 @@ export class Variables {
   apply(changes: readonly VariableChange[]): void {
     for (const [name, value] of changes) this.changed.set(name, value);
     this.cached = undefined;
+    this.cachedTracked = undefined;
   }
 
   applyGlobally(changes: readonly VariableChange[]): void {

@@ -87,10 +87,11 @@ class Inserter {
 
   async run(): Promise<WriteResult> {
     const { context, node, table, columns, values } = this;
-    const { rows, sourceColumns } = await (node.query === undefined
+    const query = node.query && context.planner.plan(node.query);
+    if (node.onDuplicate.length > 0) this.upsert = new Upsert(context, node, table, values, query?.from?.sources ?? []);
+    const rows = await (query === undefined
       ? listedRows(context, node, columns.length, values)
-      : queriedRows(context, node, columns.length, table));
-    if (node.onDuplicate.length > 0) this.upsert = new Upsert(context, node, table, values, sourceColumns);
+      : queriedRows(context, query, columns.length, this.upsert?.sourceColumns));
     const omitted = this.omittedValues();
     const batch: NewRow[] = [];
     let skipped: Row | undefined;

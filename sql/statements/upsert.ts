@@ -6,74 +6,56 @@ import { valueTypeOf } from '#sql/catalogue/column-type';
 import { isSameName } from '#sql/catalogue/schema';
 import { compile } from '#sql/expressions/compile';
 import { type Expression, evaluateWithQueries } from '#sql/expressions/expression';
-import { Scope, type ScopeSource } from '#sql/expressions/scope';
-import type { ExpressionNode, InsertNode } from '#sql/parser/ast';
-import type { ResultColumn } from '#sql/planner/planner';
+import { Scope, type ScopeSource, type SourceColumn } from '#sql/expressions/scope';
+import type { InsertNode } from '#sql/parser/ast';
 import { columnsOfTable } from '#sql/planner/query-source';
-import { publicIdsOf } from '#sql/table-definition/define-table';
 
 import type { RowValues } from './row-values';
 import type { StatementContext } from './statement-context';
 
-type ColumnNode = Extract<ExpressionNode, { kind: 'column' }>;
-
-/** A column of the query's tables that the assignments of an `INSERT … SELECT` read. */
-export type SourceColumn = ColumnNode & Pick<ResultColumn, 'type'>;
-
-/** The columns in the assignments that the target table does not have. The query must supply them. */
-export function foreignColumnsOf({ onDuplicate }: InsertNode, table: Table): readonly ColumnNode[] {
-  const found = new Map<string, ColumnNode>();
-  const nodes: unknown[] = onDuplicate.map(({ value }) => value);
-  for (const node of nodes) {
-    if (typeof node !== 'object' || node === null) continue;
-    const column = node as ColumnNode;
-    if (['literal', 'select', 'union'].includes(column.kind)) continue;
-    if (column.kind !== 'column') for (const part of Object.values(node)) nodes.push(part);
-    else if (!isSameName(column.table ?? table.name, table.name) || !hasColumn(table, column.name))
-      found.set(`${column.table}.${column.name}`.toLowerCase(), column);
-  }
-  // A name without a table also finds the column that is named with one.
-  const named = new Set(
-    [...found.values()].flatMap(({ table: alias, name }) => (alias === undefined ? [] : name.toLowerCase())),
-  );
-  return [...found.values()].filter((column) => column.table !== undefined || !named.has(column.name.toLowerCase()));
-}
-
-function hasColumn({ columns }: Table, name: string): boolean {
-  return publicIdsOf(columns).has(name.toLowerCase());
-}
-
-/** The assignments see the old row, the new row through `VALUES(column)`, and the row of the query. */
+/**
+ * The assignments see the old row, the new row through `VALUES(column)`, and the tables of the query. As in a join, a
+ * name that several of these tables have is ambiguous.
+ */
 export class Upsert {
+  /** The columns of the query's tables that the assignments read. The query must supply them. */
+  readonly sourceColumns: readonly SourceColumn[];
   private readonly assignments: readonly { readonly id: number; readonly value: Expression | undefined }[];
   private inserted: Row = [];
 
+  /** @param sources the tables of the query, if the assignments can see them */
   constructor(
     { planner }: StatementContext,
     node: InsertNode,
     private readonly table: Table,
     private readonly values: RowValues,
-    sourceColumns: readonly SourceColumn[],
+    sources: readonly ScopeSource[],
   ) {
-    const own = { alias: table.name, columns: columnsOfTable(table, 0), bit: 1 };
-    const sources = sourceColumns.map(({ table: alias = '', name, type }, i): ScopeSource => {
-      // A column with the name of one of the target's is found only with its table.
-      const isMerged = hasColumn(table, name);
-      return { alias, columns: [{ name, type, slot: table.columns.length + i, isMerged }], bit: 1 };
-    });
+    // In the row of the assignments, the columns of the query's tables follow those of the target.
+    const width = table.columns.length;
+    const scope = new Scope([
+      { alias: table.name, table, columns: columnsOfTable(table, 0), bit: 1 },
+      ...sources.map((source) => ({
+        ...source,
+        columns: source.columns.map((column) => ({ ...column, slot: width + column.slot })),
+      })),
+    ]);
     const columnOf = (column: string, alias = table.name): number => {
       if (!isSameName(alias, table.name)) throw unknownColumn(`${alias}.${column}`);
       return values.columnNamed(column);
     };
     const context = {
-      ...planner.context(new Scope([own, ...sources])),
+      ...planner.context(scope),
       newValue: (name: string, alias?: string) => this.newValue(columnOf(name, alias)),
-      defaultValue: (name: string) => values.defaultValue(name),
+      defaultValue: (name: string) => values.defaultValue(scope.findOwn({ name })?.column.name ?? name),
     };
     this.assignments = node.onDuplicate.map(({ column, table: alias, value }) => {
       const isDefault = value.kind === 'default' && value.column === undefined;
       return { id: columnOf(column, alias), value: isDefault ? undefined : compile(value, context) };
     });
+    this.sourceColumns = sources
+      .flatMap((source) => source.columns.map((column) => ({ source, column })))
+      .filter(({ column }) => scope.usedSlots.has(width + column.slot));
   }
 
   private newValue(id: number): Expression {
@@ -88,7 +70,8 @@ export class Upsert {
   async apply(rows: { old: Row; inserted: Row; source: Row }, rowNumber: number): Promise<Row | undefined> {
     const { table, values, assignments } = this;
     this.inserted = rows.inserted;
-    const row: Value[] = [...rows.old.slice(0, table.columns.length), ...rows.source];
+    const row: Value[] = rows.old.slice(0, table.columns.length);
+    for (const [i, { column }] of this.sourceColumns.entries()) row[table.columns.length + column.slot] = rows.source[i]!;
     for (const { id, value } of assignments)
       row[id] = values.stored(
         id,

@@ -9,6 +9,7 @@ import { Coercibility, type SqlType, isString } from './sql-type';
 interface Candidate {
   readonly collation: Collation;
   readonly coercibility: number;
+  readonly isOfCast: boolean;
 }
 
 /** Each character set has all characters of those before it. */
@@ -32,12 +33,12 @@ export function stringTypeOf(types: readonly SqlType[], operation = 'concat'): S
     )
     .filter(isString);
   if (strings.length === 0) return { kind: 'text', coercibility: Coercibility.NUMERIC };
-  const { collation, coercibility } = strings.map(candidateOf).reduce((left, right) => merge(left, right, operation));
+  const { collation, coercibility, isOfCast } = strings.map(candidateOf).reduce((left, right) => merge(left, right, operation));
   const strength = coercibility === Coercibility.COERCIBLE ? {} : { coercibility };
   // Bytes that lose against a text are converted to its character set.
   return collation === BINARY_COLLATION
     ? { kind: 'binary', ...strength }
-    : { kind: 'text', ...collationField(collation), ...strength };
+    : { kind: 'text', ...collationField(collation), ...strength, ...(isOfCast && { hasCastCollation: true }) };
 }
 
 /**
@@ -54,20 +55,24 @@ function candidateOf(type: SqlType): Candidate {
   return {
     collation: type.kind === 'binary' ? BINARY_COLLATION : collationOf(type),
     coercibility: coercibilityOf(type),
+    isOfCast: type.hasCastCollation === true,
   };
 }
 
 function merge(left: Candidate, right: Candidate, operation: string): Candidate {
   if (left.coercibility !== right.coercibility) return left.coercibility < right.coercibility ? left : right;
-  if (left.collation === right.collation || left.collation === BINARY_COLLATION) return left;
+  if (left.collation === right.collation) return left.isOfCast ? right : left;
+  if (left.collation === BINARY_COLLATION) return left;
   if (right.collation === BINARY_COLLATION) return right;
   if (left.coercibility === Coercibility.EXPLICIT) throw illegalMix([left, right], operation);
   const [leftSet, rightSet] = [left.collation.characterSet, right.collation.characterSet];
   if (leftSet !== rightSet) return BY_REPERTOIRE.indexOf(leftSet) > BY_REPERTOIRE.indexOf(rightSet) ? left : right;
   const binary = [left, right].filter(({ collation }) => collation.name.endsWith('_bin'));
   if (binary.length === 1) return binary[0]!;
+  // A cast has the collation of the connection, which the program has rarely chosen.
+  if (left.isOfCast !== right.isOfCast) return left.isOfCast ? right : left;
   if (binary.length === 2) throw illegalMix([left, right], operation);
-  return { collation: collationNamed(`${leftSet.name}_bin`), coercibility: Coercibility.NONE };
+  return { collation: collationNamed(`${leftSet.name}_bin`), coercibility: Coercibility.NONE, isOfCast: false };
 }
 
 export function illegalMixErrorName(operands: number): ErrorName {

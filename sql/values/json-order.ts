@@ -3,8 +3,7 @@
  * module maps a value to a key, and two values compare as the code points of their keys do. No key of a document is the
  * start of another one, so the key of an array can consist of the keys of its items.
  */
-import { compareText } from './compare-text';
-import { type Json, parseJson, unquoted } from './json-text';
+import { type Json, parseJson, sortedMembers, unquoted } from './json-text';
 
 /** The first character of a key. */
 const RANK = {
@@ -54,11 +53,10 @@ function stringKey(text: string): string {
   return `${RANK.string}${text.replaceAll('\0', '\0\x01')}\0\0`;
 }
 
-/** The size decides first, and then the members, in the order in which MySQL stores them: short names come first. */
+/** The size decides first, and then the members, in the order in which MySQL stores them. */
 function objectKey(names: readonly string[], items: readonly Json[]): string {
-  const members = [...new Map(names.map((name, i) => [unquoted(name), items[i]!]))];
-  members.sort(([left], [right]) => left.length - right.length || compareText(left, right));
-  const keys = members.map(([name, item]) => stringKey(name) + keyOf(item));
+  const members = sortedMembers(names, items);
+  const keys = members.map(({ name, item }) => stringKey(name) + keyOf(item));
   return RANK.object + fixedWidth(members.length) + keys.join('');
 }
 

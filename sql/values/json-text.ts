@@ -1,6 +1,8 @@
 /** Parses and prints JSON. `JSON.parse` would round large numbers, and would sort keys that look like integers. */
+import { bytesOf } from '#kit/bytes';
 import type { Value } from '#kit/sql/value';
 
+import { compareText } from './compare-text';
 import { toText } from './convert';
 import { Coercibility, type SqlType, isExact, isJson } from './sql-type';
 
@@ -71,9 +73,79 @@ class JsonParser {
   }
 }
 
-/** @returns `undefined` if the text is no JSON */
+/** @returns `undefined` if the text is no JSON. A document with duplicate keys is `normalized` */
 export function parseJson(text: string): Json | undefined {
-  return new JsonParser(text).document();
+  const json = new JsonParser(text).document();
+  return json !== undefined && hasDuplicateKeys(text) ? normalized(json) : json;
+}
+
+/** The text of a value of the type JSON. It stays as it was written, unless an object in it has a key twice. */
+export function withoutDuplicateKeys(text: string): string {
+  const json = hasDuplicateKeys(text) ? parseJson(text) : undefined;
+  return json === undefined ? text : printJson(json);
+}
+
+/** Each JSON value that is read from a table is tested, so this builds no tree. For invalid JSON, any result will do. */
+function hasDuplicateKeys(text: string): boolean {
+  const openObjects: Set<string>[] = [];
+  let [stringStart, stringEnd] = [0, 0];
+  for (let at = 0; at < text.length; at++) {
+    const character = text[at];
+    if (character === '"') {
+      stringStart = at;
+      at = closingQuote(text, at);
+      stringEnd = at + 1;
+    } else if (character === '{') openObjects.push(new Set());
+    else if (character === '}') openObjects.pop();
+    else if (character === ':') {
+      const key = text.slice(stringStart, stringEnd);
+      const names = openObjects.at(-1);
+      if (names === undefined || (key.includes('\\') && new JsonParser(key).document() === undefined)) return false;
+      if (names.size === names.add(unquoted(key)).size) return true;
+    }
+  }
+  return false;
+}
+
+function closingQuote(text: string, openingQuote: number): number {
+  let at = openingQuote + 1;
+  while (at < text.length && text[at] !== '"') at += text[at] === '\\' ? 2 : 1;
+  return at;
+}
+
+/**
+ * A document as MySQL stores it: see `sortedMembers`. Strings have only the escapes that they need.
+ * @param spellNumber by default, a number stays as it is. It may have been a `DECIMAL`, whose zeros MySQL keeps
+ */
+export function normalized(json: Json, spellNumber = (number: string): string => number): Json {
+  if (typeof json === 'string') return /^[-\d]/.test(json) ? spellNumber(json) : withFewestEscapes(json);
+  if (json.keys === undefined) return { items: json.items.map((item) => normalized(item, spellNumber)) };
+  const members = sortedMembers(json.keys, json.items);
+  return {
+    items: members.map(({ item }) => normalized(item, spellNumber)),
+    keys: members.map(({ key }) => withFewestEscapes(key)),
+  };
+}
+
+function withFewestEscapes(scalar: string): string {
+  return scalar.includes('\\') ? JSON.stringify(JSON.parse(scalar)) : scalar;
+}
+
+interface Member {
+  readonly key: string;
+  /** The key without its quotes and escapes. */
+  readonly name: string;
+  readonly item: Json;
+}
+
+/** The members of an object in MySQL's order: names with fewer bytes come first. Of duplicates, the last one stays. */
+export function sortedMembers(keys: readonly string[], items: readonly Json[]): readonly Member[] {
+  const byName = new Map<string, Member & { readonly bytes: number }>();
+  for (const [i, key] of keys.entries()) {
+    const name = unquoted(key);
+    byName.set(name, { key, name, item: items[i]!, bytes: /^[\0-\x7f]*$/.test(name) ? name.length : bytesOf(name).length });
+  }
+  return [...byName.values()].sort((left, right) => left.bytes - right.bytes || compareText(left.name, right.name));
 }
 
 export function printJson(json: Json): string {

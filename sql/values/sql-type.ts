@@ -22,6 +22,8 @@ export interface SqlType {
   readonly declared?: ColumnType;
   /** Text and bytes: see `Coercibility`. Missing: that of a literal. */
   readonly coercibility?: number;
+  /** Whether the collation comes from `CAST` or `CONVERT`. It yields to that of a column if the two conflict. */
+  readonly hasCastCollation?: boolean;
   /** Bytes that were written as `0x41` or `b'1'`. Beside a number, they are an unsigned integer. */
   readonly isHexLiteral?: boolean;
   /**

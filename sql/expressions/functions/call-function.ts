@@ -4,7 +4,7 @@ import type { SessionContext } from '../compile-context';
 import { regexpLike, buildIsTest } from '../conditions';
 import type { Expression } from '../expression';
 import { caseWhen, coalesce, nullIf } from '../flow';
-import { JSON_FUNCTIONS } from '../json/json-functions';
+import { JSON_ARROW, JSON_FUNCTIONS } from '../json/json-functions';
 import { BYTE_FUNCTIONS } from './byte-functions';
 import { DATE_FUNCTIONS } from './date-functions';
 import { type SqlFunction, wrongCount } from './define-function';
@@ -36,9 +36,10 @@ export const FUNCTIONS_BY_SUBJECT: Readonly<Record<string, Readonly<Record<strin
   dates: DATE_FUNCTIONS,
 };
 
-const FUNCTIONS: ReadonlyMap<string, SqlFunction> = new Map(
-  Object.values(FUNCTIONS_BY_SUBJECT).flatMap((functions) => Object.entries(functions)),
-);
+const FUNCTIONS: ReadonlyMap<string, SqlFunction> = new Map([
+  ...Object.values(FUNCTIONS_BY_SUBJECT).flatMap((functions) => Object.entries(functions)),
+  ['->', JSON_ARROW],
+]);
 
 /**
  * @throws SqlError ER_NOT_SUPPORTED_YET if this server does not have the function, ER_WRONG_PARAMCOUNT_TO_NATIVE_FCT

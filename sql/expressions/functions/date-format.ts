@@ -71,6 +71,11 @@ const PARTS: Readonly<Record<string, (date: DateTime) => string>> = {
   y: ({ year }) => two(year % 100),
 };
 
+/** Whether a pattern has the name of a month, or a position in the week or the year. */
+export function needsMonth(pattern: string): boolean {
+  return /%[abjMUuVvWwXx]/.test(pattern.replaceAll('%%', ''));
+}
+
 /** Implements `DATE_FORMAT`, with patterns such as `%Y-%m-%d`. An unknown character after `%` is printed as it is. */
 export function formatWithPattern(date: DateTime, pattern: string): string {
   return pattern.replace(/%([^])/g, (_, letter: string) => PARTS[letter]?.(date) ?? letter);

@@ -22,8 +22,8 @@ import {
   fromMilliseconds,
   toMilliseconds,
 } from '#sql/values/dates';
-import { timeOfText } from '#sql/values/parse-temporal';
-import { DATE, DATETIME, INTEGER, type SqlType, decimalType, isString } from '#sql/values/sql-type';
+import { dateOfText, timeOfText } from '#sql/values/parse-temporal';
+import { DATE, DATETIME, INTEGER, type SqlType, type TypeKind, decimalType, isString } from '#sql/values/sql-type';
 
 import { asDate, cast } from '../cast';
 import type { SessionContext } from '../compile-context';
@@ -32,7 +32,7 @@ import { INT, integerType } from '../integer-types';
 import { incorrectDate } from '../invalid-values';
 import { COERCIBLE_TEXT } from '../strings';
 import { canWarn, isParsedAsNumber, warn } from '../warnings';
-import { formatWithPattern, weekOf } from './date-format';
+import { formatWithPattern, needsMonth, weekOf } from './date-format';
 import { type SqlFunction, strict } from './define-function';
 import { type Interval, addInterval, fieldsOf, intervalOf, unitsBetween } from './intervals';
 import { convertTimeZone, findTimeZone } from './time-zones';
@@ -77,6 +77,14 @@ function ofDates(
 function ofDate(type: SqlType, compute: (date: DateTime) => Value, allowsZero = false): SqlFunction {
   return ofDates(type, [1, 1], (read, value) => {
     const date = read(value!, allowsZero);
+    return date === null ? null : compute(date);
+  });
+}
+
+/** Defines a function of a date whose day may be 0. */
+function ofMonth(type: SqlType, compute: (date: DateTime) => Value): SqlFunction {
+  return ofDates(type, [1, 1], (read, value) => {
+    const date = read(value!, (toDateParts(value!)?.month ?? 0) > 0);
     return date === null ? null : compute(date);
   });
 }
@@ -137,16 +145,21 @@ const extract: SqlFunction = {
   },
 };
 
-/** The digits of the fraction of a second that an argument can have. */
-export function secondsScale(operand: Expression): number {
+/**
+ * The digits of the fraction of a second that an argument can have.
+ * @param readAs `time` if the argument is read as a time
+ */
+export function secondsScale(operand: Expression, readAs: TypeKind = 'datetime'): number {
   const { kind, scale } = operand.type;
   if (!isString(operand.type)) return Math.min(6, scale ?? (kind === 'double' ? 6 : 0));
   const value = valueIfConstant(operand);
-  return value === undefined ? 6 : value === null ? 0 : fractionDigits(value);
-}
-
-function fractionDigits(value: NotNull): number {
-  return /(?::\d{1,2}|\d{6})\.(\d{1,6})/.exec(textToParse(value))?.[1]!.length ?? 0;
+  if (value === null) return 0;
+  if (value === undefined) return 6;
+  const text = textToParse(value);
+  // As in MariaDB, a text that cannot be read has as many digits as any text.
+  if ((readAs === 'time' ? timeOfText(text) : dateOfText(text)) === undefined) return 6;
+  const fraction = readAs === 'time' ? /(?:^\s*-?\d*|:\d{1,2}|\d{6})\.(\d{1,6})/ : /(?::\d{1,2}|\d{6})\.(\d{1,6})/;
+  return fraction.exec(text)?.[1]!.length ?? 0;
 }
 
 /** The day of the week, from 0 for Sunday to 6. */
@@ -249,7 +262,7 @@ function converting(kind: 'date' | 'time' | 'datetime'): SqlFunction {
   return {
     count: [1, 1],
     call: ([operand], session) =>
-      cast(operand!, kind === 'date' ? DATE : { kind, scale: secondsScale(operand!) }, undefined, session),
+      cast(operand!, kind === 'date' ? DATE : { kind, scale: secondsScale(operand!, kind) }, undefined, session),
   };
 }
 
@@ -261,7 +274,7 @@ const fromSecondsSince1970: SqlFunction = {
     const type: SqlType = { kind: 'datetime', scale, ...(omitsZeroFraction && { omitsZeroFraction }) };
     const date = strict(['value'], type, (value) => {
       const us = toDecimal(value, seconds!.type).truncate(6).round(6).unscaled;
-      const found = us < 0n ? undefined : addInterval(fromMilliseconds(0), { months: 0, us }, 1);
+      const found = us < 0n || us / 1_000_000n > UNIX_SECONDS_MAX ? undefined : addInterval(fromMilliseconds(0), { months: 0, us }, 1);
       if (found === undefined) return null;
       return formatDateTime(found, omitsZeroFraction && found.microsecond === 0 ? 0 : scale);
     }).call([seconds!], session, name);
@@ -270,9 +283,13 @@ const fromSecondsSince1970: SqlFunction = {
 };
 
 const formatted = ofDates(COERCIBLE_TEXT, [2, 2], (read, value, pattern) => {
-  const date = read(value!);
-  return date === null ? null : formatWithPattern(date, toText(pattern!));
+  const date = read(value!, true);
+  if (date === null || (date.month === 0 && needsMonth(toText(pattern!)))) return null;
+  return formatWithPattern(date, toText(pattern!));
 });
+
+/** The end of the range of `UNIX_TIMESTAMP` and `FROM_UNIXTIME` in MySQL, which is in the year 3001. */
+const UNIX_SECONDS_MAX = 32_536_771_199n;
 
 const secondsSince1970: SqlFunction = {
   count: [0, 1],
@@ -284,6 +301,7 @@ const secondsSince1970: SqlFunction = {
       const parsed = value === null ? undefined : toDateParts(value);
       if (parsed === undefined || parsed.month === 0 || parsed.day === 0) return null;
       const seconds = BigInt(Math.floor(toMilliseconds(parsed) / 1_000));
+      if (seconds < 0n || seconds > UNIX_SECONDS_MAX) return null;
       return scale === 0 ? seconds : new Decimal(seconds * 1_000_000n + BigInt(parsed.microsecond), 6).truncate(scale);
     });
   },
@@ -350,10 +368,10 @@ export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   MINUTE: partOfTime('minute'),
   SECOND: partOfTime('second'),
   MICROSECOND: partOfTime('microsecond'),
-  LAST_DAY: ofDate(DATE, (date) => formatDate({ ...date, day: daysInMonth(date.year, date.month) })),
+  LAST_DAY: ofMonth(DATE, (date) => formatDate({ ...date, day: daysInMonth(date.year || 1, date.month) })),
   TO_DAYS: part(7, (date) => dayNumber(date) + 719_528),
   DAYNAME: ofDate(COERCIBLE_TEXT, (date) => formatWithPattern(date, '%W')),
-  MONTHNAME: ofDate(COERCIBLE_TEXT, (date) => formatWithPattern(date, '%M')),
+  MONTHNAME: ofMonth(COERCIBLE_TEXT, (date) => formatWithPattern(date, '%M')),
   DATE_FORMAT: formatted,
   DATEDIFF: ofDates(integerType(7), [2, 2], (read, left, right) => {
     const [first, second] = [read(left!), read(right!)];
@@ -372,7 +390,7 @@ export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   TIMEDIFF: {
     count: [2, 2],
     call(operands, session, name) {
-      const scale = Math.max(...operands.map(secondsScale));
+      const scale = Math.max(...operands.map((operand) => secondsScale(operand, 'time')));
       return strict(['value', 'value'], { kind: 'time', scale }, (left, right) => {
         const us = microsecondsBetween(right, left);
         return us === undefined ? null : formatClampedTime(us, scale);

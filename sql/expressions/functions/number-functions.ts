@@ -1,4 +1,4 @@
-import { rejectTimeAsDate, toDecimal, toDouble } from '#sql/values/convert';
+import { convert, rejectTimeAsDate, toDecimal, toDouble } from '#sql/values/convert';
 import { commonType } from '#sql/values/common-type';
 import {
   DOUBLE,
@@ -35,7 +35,7 @@ function typeOfExtreme(operands: readonly Expression[]): SqlType {
     if (types.some(({ kind }) => kind === 'date' || kind === 'datetime')) types.forEach(rejectTimeAsDate);
     const type = commonType(types.filter(isTemporal));
     if (type.kind !== 'datetime' && type.kind !== 'time') return type;
-    return { kind: type.kind, scale: operands.reduce((max, operand) => Math.max(max, secondsScale(operand)), 0) };
+    return { kind: type.kind, scale: operands.reduce((max, operand) => Math.max(max, secondsScale(operand, type.kind)), 0) };
   }
   if (!types.some((type) => isExact(type) || type.kind === 'double')) return commonType(types);
   const numbers = types.map((type): SqlType => {
@@ -53,20 +53,21 @@ function extreme(sign: number): SqlFunction {
     count: [2, Infinity],
     call(operands, session) {
       const type = typeOfExtreme(operands);
-      // Beside a date, a value that is no date counts as the zero date.
+      // Beside a date, a value that is no date counts as the zero date. A day such as February 31 keeps its place in
+      // the order, and the result is NULL only if it is chosen.
       const compared: SqlType =
         type.kind === 'date' || type.kind === 'datetime'
           ? { kind: 'datetime', scale: type.scale ?? 0, isForComparison: true }
           : type;
       const [order, converted] = [
-        comparator(withoutJson(type)),
-        operands.map((operand) => convertedTo(type, convertedTo(compared, validated(operand, type, session)))),
+        comparator(withoutJson(compared)),
+        operands.map((operand) => convertedTo(compared, validated(operand, type, session))),
       ];
       return deriveExpression(type, converted, (row) => {
         const values: Value[] = converted.map(({ evaluate }) => evaluate(row));
-        return values.includes(null)
-          ? null
-          : values.reduce((found, value) => (order(value, found) * sign > 0 ? value : found));
+        if (values.includes(null)) return null;
+        const chosen = values.reduce((found, value) => (order(value, found) * sign > 0 ? value : found));
+        return compared === type ? chosen : convert(chosen, compared, type);
       });
     },
   };

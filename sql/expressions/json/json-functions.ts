@@ -5,7 +5,7 @@ import { type Value, booleanOf } from '#kit/sql/value';
 import { VALUE_BYTES_MAX } from '#sql/limits/value-size';
 import { UTF8MB4 } from '#sql/values/character-sets';
 import { toText } from '#sql/values/convert';
-import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from '#sql/values/json-text';
+import { JSON_TYPE, type Json, jsonOfValue, normalized, parseJson, printJson, unquoted, withoutDuplicateKeys } from '#sql/values/json-text';
 import { Coercibility, type SqlType } from '#sql/values/sql-type';
 
 import type { SessionContext } from '../compile-context';
@@ -67,6 +67,10 @@ function textLike([document]: readonly Expression[]): SqlType {
   return document!.type.kind === 'text' ? stringForm([document!], 'json').type : JSON_TEXT;
 }
 
+function typeOfPart(operands: readonly Expression[]): SqlType {
+  return { ...textLike(operands), declared: { name: 'json' }, isJsonPart: true };
+}
+
 /** Each selected item can be as large as the document, so the result is measured while it grows. */
 function extracted(json: Json, paths: readonly Path[], session: SessionContext): string | null {
   const parts: string[] = [];
@@ -83,6 +87,24 @@ function extracted(json: Json, paths: readonly Path[], session: SessionContext):
   const isList = paths.length > 1 || paths[0]!.hasWildcard;
   return limited(length, VALUE_BYTES_MAX, session, () => (isList ? `[${parts.join(', ')}]` : parts[0]!));
 }
+
+/** `column->path`. Only MySQL has it. So unlike `JSON_EXTRACT`, it refuses invalid input, and gives MySQL's form. */
+export const JSON_ARROW: SqlFunction = {
+  count: [2, 2],
+  call(operands, session, name) {
+    const extract = (text: string, pathText: string): Value => {
+      const [json, path] = [parseJson(text), parsePath(pathText)];
+      if (json === undefined)
+        throw sqlError('ER_INVALID_JSON_TEXT_IN_PARAM', 'Invalid JSON text in argument 1 to function json_extract');
+      if (path === undefined) throw sqlError('ER_INVALID_JSON_PATH', 'Invalid JSON path expression');
+      // A wildcard finds the members in their order. Without one, only the selected part needs that order.
+      if (path.hasWildcard) return extracted(normalized(json), [path], session);
+      const [found] = path.select(json);
+      return found === undefined ? null : printJson(normalized(found));
+    };
+    return canWarn(strict(['text', 'text'], typeOfPart, extract).call(operands, session, name), session);
+  },
+};
 
 function typeName(json: Json): string {
   if (typeof json !== 'string') return json.keys === undefined ? 'ARRAY' : 'OBJECT';
@@ -136,7 +158,7 @@ function printObject(values: readonly Value[], types: readonly SqlType[]): strin
     const key = JSON.stringify(toText(values[2 * i] ?? '', types[2 * i]));
     return `${key}: ${jsonOfValue(values[2 * i + 1]!, types[2 * i + 1]!)}`;
   });
-  return `{${members.join(', ')}}`;
+  return withoutDuplicateKeys(`{${members.join(', ')}}`);
 }
 
 export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
@@ -145,12 +167,7 @@ export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
     const text = value instanceof Uint8Array ? UTF8MB4.decode(value) : toText(value);
     return booleanOf(text !== undefined && parseJson(text) !== undefined);
   }),
-  JSON_EXTRACT: ofDocuments(
-    1,
-    [2, Infinity],
-    (operands) => ({ ...textLike(operands), declared: { name: 'json' }, isJsonPart: true }),
-    ([json], paths, session) => extracted(json!, paths, session),
-  ),
+  JSON_EXTRACT: ofDocuments(1, [2, Infinity], typeOfPart, ([json], paths, session) => extracted(json!, paths, session)),
   JSON_VALUE: atPath([2, 2], textLike, (json) => {
     if (typeof json !== 'string' || json === 'null') return null;
     return json === 'true' ? '1' : json === 'false' ? '0' : unquoted(json);
@@ -163,7 +180,7 @@ export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
   JSON_TYPE: atPath([1, 1], COERCIBLE_TEXT, typeName),
   JSON_LENGTH: atPath([1, 2], INT, (json) => (typeof json === 'string' ? 1n : BigInt(json.items.length))),
   JSON_KEYS: atPath([1, 2], JSON_TYPE, (json) =>
-    typeof json === 'string' || json.keys === undefined ? null : printJson({ items: [...new Set(json.keys)] }),
+    typeof json === 'string' || json.keys === undefined ? null : printJson({ items: json.keys }),
   ),
   JSON_CONTAINS: ofDocuments(2, [2, 3], BOOLEAN, ([json, candidate], [path]) => {
     const [found] = path!.hasWildcard ? [] : path!.select(json!);
