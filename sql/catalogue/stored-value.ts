@@ -14,6 +14,7 @@ import {
   rejectTimeAsDate,
   splitNumber,
   textToParse,
+  timePart,
   toDateParts,
   toDecimal,
   toDouble,
@@ -139,6 +140,8 @@ function bitsOf(value: NotNull, from: SqlType): bigint | undefined {
     return bytes.subarray(0, -8).every((byte) => byte === 0) ? integerOfBytes(bytes) : undefined;
   }
   const number = toInteger(typeof value === 'number' ? Math.trunc(value) : value, from);
+  // MySQL and MariaDB store different numbers for a double of 2^63 or more, and neither is the given one.
+  if (typeof value === 'number' && number >= 2n ** 63n) return undefined;
   if (number >= 0n) return number;
   return number < -(2n ** 63n) ? undefined : BigInt.asUintN(64, number);
 }
@@ -193,7 +196,7 @@ function toStoredDate(value: NotNull, from: SqlType, type: ColumnType, place: Co
 function toStoredTime(value: NotNull, from: SqlType, { scale = 0 }: ColumnType, place: ColumnTarget): string {
   if (from.kind !== 'date' && !isValidTime(value))
     throwOrWarn(incorrectValue('ER_TRUNCATED_WRONG_VALUE', 'time', printValue(value, from), place), place);
-  return toTime(value, scale) ?? formatTime(0, scale);
+  return toTime(timePart(value, from), scale) ?? formatTime(0, scale);
 }
 
 type NamedType = Pick<Column, 'name' | 'type'>;

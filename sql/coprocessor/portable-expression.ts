@@ -4,13 +4,13 @@
  */
 import { applyOperation } from '#sql/expressions/apply';
 import type { SessionContext } from '#sql/expressions/compile-context';
-import { type Expression, columnReader, constant, counted, valueIfConstant } from '#sql/expressions/expression';
+import { type Expression, constant, counted, valueIfConstant } from '#sql/expressions/expression';
 import type { Operation } from '#sql/expressions/operation';
 import type { HeldValues } from '#sql/limits/held-values';
 import { largeValueBytes } from '#sql/values/memory-size';
 import { Decimal } from '#kit/sql/decimal';
 import type { SqlType } from '#sql/values/sql-type';
-import type { Value } from '#kit/sql/value';
+import type { Row, Value } from '#kit/sql/value';
 
 export type PortableExpression =
   /** A constant, or a column of the enclosing query. They differ: only the constant 10 is the year 2010. */
@@ -113,6 +113,6 @@ export function fromPortable(portable: PortableExpression, heldValues: HeldValue
     return applyOperation(portable.operation, operands, { ...NO_SESSION, heldValues });
   }
   const { slot, type } = portable;
-  const evaluate = columnReader(slot, type);
+  const evaluate = (row: Row): Value => row[slot]!;
   return counted({ type, evaluate, uses: 1, isConstant: false, subqueries: [], slot }, heldValues);
 }

@@ -15,9 +15,8 @@ import {
   toInteger,
   toText,
 } from '#sql/values/convert';
-import { FLOAT_MAX, formatDouble } from '#sql/values/format-double';
-import { jsonKey } from '#sql/values/json-order';
-import { jsonOfValue, normalized, parseJson, printJson } from '#sql/values/json-text';
+import { FLOAT_MAX } from '#sql/values/format-double';
+import { type Json, asDouble, jsonOfValue, normalized, parseJson, printJson } from '#sql/values/json-text';
 import { roundedSeconds } from '#sql/values/round-seconds';
 import { Coercibility, DATE, type SqlType, isJson, isString, isTemporal } from '#sql/values/sql-type';
 
@@ -44,7 +43,7 @@ export function cast(given: Expression, to: SqlType, length: number | undefined,
       ? checkedNumber(operand, to, session)
       : validated(operand, to, session);
   const change = conversion(operand.type, to, length, session);
-  const type = isString(to) ? { ...to, coercibility: Coercibility.IMPLICIT, hasCastCollation: true } : narrowed(to, operand.type);
+  const type = isString(to) ? typeOfString(to) : narrowed(to, operand.type);
   const found = deriveExpression(type, [source], (row) => {
     const value = source.evaluate(row);
     return value === null ? null : change(value);
@@ -55,6 +54,11 @@ export function cast(given: Expression, to: SqlType, length: number | undefined,
 
 function roundsSeconds({ kind }: SqlType, session: SessionContext): boolean {
   return (kind === 'datetime' || kind === 'time') && session.hasMode?.('TIME_ROUND_FRACTIONAL') === true;
+}
+
+function typeOfString(to: SqlType): SqlType {
+  const type = { ...to, coercibility: Coercibility.IMPLICIT };
+  return isJson(to) ? { ...type, isNormalizedJson: true } : { ...type, hasCastCollation: true };
 }
 
 /** A short integer stays short, unless it can wrap around. */
@@ -189,21 +193,21 @@ function decodeLeniently(
 
 /** Only MySQL has this cast, so the result has MySQL's form. */
 function castToJson(from: SqlType): Conversion {
-  const spellNumber = isString(from) && !isJson(from) ? asJsonDouble : undefined;
   return (value) => {
+    if (from.kind === 'binary') throw unsupported('CAST of bytes AS JSON: convert them to a text first');
     const json = parseJson(from.kind === 'integer' ? jsonOfValue(value, from) : toText(value, from));
-    if (json === undefined)
+    if (json === undefined || !isValidInMySql(json))
       throw sqlError('ER_INVALID_JSON_TEXT_IN_PARAM', 'Invalid JSON text in argument 1 to function cast_as_json');
-    return printJson(normalized(json, spellNumber));
+    if (from.kind === 'double') return asDouble((value as number).toExponential());
+    return printJson(from.kind === 'text' && !isJson(from) ? normalized(json, asDouble) : normalized(json));
   };
 }
 
-/** In a text, a number with a point or an exponent is a double. It stays as it is if a double would lose digits. */
-function asJsonDouble(number: string): string {
-  if (!/[.eE]/.test(number) || !Number.isFinite(Number(number))) return number;
-  const shortest = formatDouble(Number(number));
-  if (jsonKey(shortest) !== jsonKey(number)) return number;
-  return /[.e]/.test(shortest) ? shortest : `${shortest}.0`;
+/** Unlike MariaDB, MySQL refuses a number beyond the range of a double, and a surrogate without its partner. */
+function isValidInMySql(json: Json): boolean {
+  if (typeof json !== 'string') return json.items.every(isValidInMySql) && (json.keys ?? []).every(isValidInMySql);
+  if (json[0] !== '"') return Math.abs(Number(json)) !== Infinity;
+  return !json.includes('\\u') || !/[\ud800-\udfff]/u.test(JSON.parse(json) as string);
 }
 
 /**

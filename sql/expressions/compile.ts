@@ -22,7 +22,8 @@ import { isComparison } from './comparisons';
 import type { CompileContext, SessionContext } from './compile-context';
 import { type Expression, constant, counted, hasHiddenDigits } from './expression';
 import { BOOLEAN, integerType } from './integer-types';
-import { checkDateLiteral } from './invalid-values';
+import { comparedWithDate } from './invalid-values';
+import { columnOf } from './membership';
 import { SYSTEM_TEXT } from './strings';
 import { existsSubquery, inSubquery, scalarSubquery } from './subquery';
 
@@ -60,11 +61,15 @@ export function compile(node: ExpressionNode, context: CompileContext): Expressi
     case 'in': {
       const operand = valuesOf(node.operand);
       const list = node.list.flatMap((item) => valuesLike(node.operand, item));
-      return applyOperation(
-        { kind: 'in', ...(operand.length > 1 && { width: operand.length }) },
-        [...operand, ...list].map(of),
-        session,
+      const [values, items] = [operand.map(of), list.map(of)];
+      if (values.length === 1) return applyOperation({ kind: 'in' }, [...values, ...items], session);
+      const width = values.length;
+      const compared = values.map((value, column) =>
+        columnOf(items, column, width).every(({ type }) => equalsStoredText(value, type))
+          ? jsonAsText(value, session)
+          : value,
       );
+      return applyOperation({ kind: 'in', width }, [...compared, ...items], session);
     }
     case 'inQuery':
       return inSubquery(valuesOf(node.operand).map(of), context.planQuery(node.query, scope), scope, session);
@@ -128,24 +133,31 @@ function jsonAsText(operand: Expression, session: SessionContext): Expression {
   return isJson(operand.type) ? applyOperation({ kind: 'jsonText' }, [operand], session) : operand;
 }
 
-/**
- * Beside an exact number, a quotient is compared by the digits that it shows. A JSON column equals the text that was
- * stored in it, as in MariaDB. In MySQL it never does, but applications find their rows that way.
- */
+/** The operands of a comparison. Beside an exact number, a quotient is compared by the digits that it shows. */
 function asCompared(
   node: Extract<ExpressionNode, { kind: 'binary' }>,
   operands: readonly Expression[],
   session: SessionContext,
 ): readonly Expression[] {
   if (!isComparison(node.operator)) return operands;
-  return operands.map((operand, i) => {
+  return operands.map((given, i) => {
     const other = operands[1 - i]!.type;
-    if ((i === 0 ? node.left : node.right).kind === 'literal') checkDateLiteral(operand, other, session);
+    // MySQL does not check a variable. For `<=>`, a parameter must not become NULL.
+    const isUnchecked = (i === 0 ? node.left : node.right).kind === 'variable' || node.operator === '<=>';
+    const operand = isUnchecked ? given : comparedWithDate(given, other, session);
     if (hasHiddenDigits(operand) && isExact(other)) return applyOperation({ kind: 'shown' }, [operand], session);
-    const isColumn = (operand.slot !== undefined || operand.isOfOuterRow === true) && operand.type.isJsonPart !== true;
-    const equalsText = ['=', '<>', '<=>'].includes(node.operator) && isString(other) && !isJson(other);
-    return isColumn && equalsText ? jsonAsText(operand, session) : operand;
+    const isEquality = ['=', '<>', '<=>'].includes(node.operator);
+    return isEquality && equalsStoredText(operand, other) ? jsonAsText(operand, session) : operand;
   });
+}
+
+/**
+ * A JSON column equals the text that was stored in it, as in MariaDB. In MySQL it never does, but applications find
+ * their rows that way.
+ */
+function equalsStoredText({ slot, isOfOuterRow, type }: Expression, other: SqlType): boolean {
+  const isColumn = (slot !== undefined || isOfOuterRow === true) && type.isJsonPart !== true;
+  return isColumn && isString(other) && !isJson(other);
 }
 
 /** The length of a short integer literal limits its value. That of a column is only a display width. */

@@ -3,8 +3,7 @@ import { checkValueSize, isStringOverflow, valueTooLarge } from '#sql/limits/val
 import type { BinaryOperator } from '#sql/parser/ast';
 import { Decimal } from '#kit/sql/decimal';
 import { convert, needsConversion, toDouble } from '#sql/values/convert';
-import { withoutDuplicateKeys } from '#sql/values/json-text';
-import { type SqlType, isJson, isString } from '#sql/values/sql-type';
+import { type SqlType, isString } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
 import type { Operation } from './operation';
@@ -62,15 +61,6 @@ export interface Expression {
 export interface Origin {
   readonly operation: Operation;
   readonly operands: readonly Expression[];
-}
-
-/** Reads a column. A release before 0.12.0 can have stored JSON with duplicate keys. */
-export function columnReader(slot: number, type: SqlType): Expression['evaluate'] {
-  if (!isJson(type)) return (row) => row[slot]!;
-  return (row) => {
-    const value = row[slot]!;
-    return typeof value === 'string' ? withoutDuplicateKeys(value) : value;
-  };
 }
 
 export function constant(value: Value, type: SqlType): Expression {

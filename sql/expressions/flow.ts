@@ -1,6 +1,6 @@
 /** Expressions that choose between values. They do not evaluate what they do not need, and that includes subqueries. */
 import { commonType } from '#sql/values/common-type';
-import { isExact } from '#sql/values/sql-type';
+import { type SqlType, UNSIGNED, isExact } from '#sql/values/sql-type';
 
 import { buildComparison } from './comparisons';
 import type { SessionContext } from './compile-context';
@@ -26,9 +26,15 @@ function hasLaterSubqueries(operands: readonly Expression[]): boolean {
   return operands.some(({ subqueries }, i) => i > 0 && subqueries.length > 0);
 }
 
+/** Unlike a `UNION`, a choice between values of a `BIT` type is a plain number. */
+function typeOfChoice(types: readonly SqlType[]): SqlType {
+  const type = commonType(types);
+  return type.declared?.name === 'bit' ? UNSIGNED : type;
+}
+
 /** `CASE`: the value of the first branch whose condition is true. */
 export function caseWhen(branches: readonly Branch[], otherwise: Expression, session: SessionContext): Expression {
-  const type = commonType([...branches.map(({ then }) => then.type), otherwise.type]);
+  const type = typeOfChoice([...branches.map(({ then }) => then.type), otherwise.type]);
   checkRepertoire(type, [...branches.map(({ then }) => then), otherwise], 'case');
   const converted = branches.map(({ when, then }) => ({
     when: asCondition(when, session),
@@ -50,7 +56,7 @@ export function caseWhen(branches: readonly Branch[], otherwise: Expression, ses
 
 /** `COALESCE`: the first value that is not NULL. */
 export function coalesce(values: readonly Expression[]): Expression {
-  const type = commonType(values.map((value) => value.type));
+  const type = typeOfChoice(values.map((value) => value.type));
   checkRepertoire(type, values, 'coalesce');
   const converted = values.map((value) => convertedTo(type, value));
   if (hasLaterSubqueries(converted))

@@ -6,10 +6,10 @@ import { type SqlError, sqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 import { isMemberType, isValidDate, isValidTime, printValue, splitNumber, textToParse } from '#sql/values/convert';
 import { dateOfText } from '#sql/values/parse-temporal';
-import { type SqlType, isString, isTemporal } from '#sql/values/sql-type';
+import { type SqlType, isJson, isString, isTemporal } from '#sql/values/sql-type';
 
 import type { SessionContext } from './compile-context';
-import { type Expression, deriveExpression } from './expression';
+import { type Expression, constant, deriveExpression, valueIfConstant } from './expression';
 
 type NotNull = Exclude<Value, null>;
 
@@ -60,19 +60,31 @@ export function replaceInvalid(
 }
 
 /**
- * As in MySQL, even a query refuses to compare a date with a literal in which no date can be found, as in
- * `placed > 'Invalid Date'`. MariaDB would find every row. Its answer stays for the texts that programs write on purpose
- * for the zero date, which are `''` and `'0'`.
+ * As in MySQL, even a query does not compare a date with a constant text in which no date can be found, as in
+ * `placed > 'Invalid Date'`. MariaDB would find every row. Such a text is an error, and as a parameter it is NULL.
  * @param other the type of the other operand of `=`, `<` or a similar operator
  * @throws SqlError ER_WRONG_VALUE
  */
-export function checkDateLiteral(literal: Expression, other: SqlType, session: SessionContext): void {
-  if ((other.kind !== 'date' && other.kind !== 'datetime') || literal.type.kind !== 'text') return;
-  const text = literal.evaluate([]) as string;
-  if (isRejected(literal, session) || dateOfText(text) !== undefined || /^[\s0]*$/.test(text)) return;
-  // MySQL finds a date in more texts that begin with digits and a point. For it, `'31.12.2020'` is in the year 2031.
-  if (/^\s*\d+\./.test(text)) return;
-  throw sqlError('ER_WRONG_VALUE', `Incorrect ${other.kind.toUpperCase()} value: '${text.slice(0, 128)}'`);
+export function comparedWithDate(operand: Expression, other: SqlType, session: SessionContext): Expression {
+  const isBesideDate = other.kind === 'date' || other.kind === 'datetime';
+  if (!isBesideDate || !isString(operand.type) || isJson(operand.type) || isRejected(operand, session)) return operand;
+  const value = valueIfConstant(operand) ?? null;
+  if (value === null || mayBeDate(textToParse(value))) return operand;
+  const shown = printValue(value).slice(0, 128);
+  const error = sqlError('ER_WRONG_VALUE', `Incorrect ${other.kind.toUpperCase()} value: '${shown}'`);
+  if (operand.isParameter !== true) throw error;
+  session.warn?.(error);
+  return constant(null, operand.type);
+}
+
+/**
+ * Programs write `''`, `'0'` and `'2024-02-31'` on purpose, so they keep MariaDB's meaning. So do the texts in which
+ * only MySQL finds a date: for it, `'31.12.2020'` is in the year 2031.
+ */
+function mayBeDate(text: string): boolean {
+  if (/^[\s0]*$|^\s*\d+\./.test(text)) return true;
+  // MySQL allows several marks between two parts.
+  return dateOfText(text.replace(/[!-/:-@]{2,}/g, '-')) !== undefined;
 }
 
 /** Whether an invalid value of this operand ends the statement. */

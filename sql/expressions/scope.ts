@@ -4,7 +4,7 @@ import type { AggregateNode } from '#sql/parser/ast';
 import type { SqlType } from '#sql/values/sql-type';
 import type { Row, Value } from '#kit/sql/value';
 
-import { type Expression, columnReader } from './expression';
+import type { Expression } from './expression';
 
 /** A column that expressions can name. */
 export interface ScopeColumn {
@@ -132,7 +132,7 @@ export class Scope {
   read({ source, column }: SourceColumn): Expression {
     const { slot, type } = column;
     this.usedSlots.add(slot);
-    const evaluate = columnReader(slot, type);
+    const evaluate: Expression['evaluate'] = (row) => row[slot]!;
     const isNotNullDate = isDeclaredNotNull(column) && ['date', 'datetime'].includes(type.declared?.name ?? '');
     return { type, evaluate, uses: source.bit, isConstant: false, subqueries: [], slot, isNotNullDate };
   }

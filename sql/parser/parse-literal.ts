@@ -17,7 +17,8 @@ import {
   defaultCollationOf,
   exactCollationOf,
 } from '#sql/values/collations';
-import { toDate, toDateTime, toTime } from '#sql/values/convert';
+import { isValidDate, isValidTime, toDate, toDateTime, toTime } from '#sql/values/convert';
+import { beginsWithDate, fractionDigits, hasTimeOfDay } from '#sql/values/parse-temporal';
 import { BINARY, DOUBLE, INTEGER, NULL_TYPE, type SqlType, TEXT, UNSIGNED, decimalType } from '#sql/values/sql-type';
 import type { Value } from '#kit/sql/value';
 
@@ -128,10 +129,16 @@ function doubleLiteral(text: string): Literal {
 }
 
 function dateLiteral(word: string, text: string): ExpressionNode {
-  const scale = Math.min(6, /\.(\d*)/.exec(text)?.[1]?.length ?? 0);
+  const scale = fractionDigits(text, word === 'TIME' ? 'time' : 'datetime');
   const value = word === 'DATE' ? toDate(text) : word === 'TIME' ? toTime(text, scale) : toDateTime(text, scale);
-  if (value === null) throw incorrectLiteral(word, text);
+  if (value === null || !hasExactlyType(word, text)) throw incorrectLiteral(word, text);
   return literal(value, word === 'DATE' ? { kind: 'date' } : { kind: word === 'TIME' ? 'time' : 'datetime', scale });
+}
+
+/** Unlike a cast, a literal neither cuts off a part of its text nor adds one. */
+function hasExactlyType(word: string, text: string): boolean {
+  if (word === 'TIME') return isValidTime(text) && !beginsWithDate(text);
+  return isValidDate(text) && !text.includes('Z') && hasTimeOfDay(text) === (word === 'TIMESTAMP');
 }
 
 export function incorrectLiteral(typeName: string, text: string): SqlError {

@@ -65,7 +65,13 @@ export function planSelect(
       ...(canFilter && {
         filtered: (conditionsOn) => plan([...where, ...conditionsOn(outputs.map(({ expression }) => expression))]),
       }),
-      ...(!isGrouped && { from: { sources: built.scope.sources, withColumns: (columns) => plan(where, columns) } }),
+      ...(!isGrouped && {
+        from: {
+          sources: built.scope.sources,
+          hasWindows: select.windows.length > 0,
+          withColumns: (columns) => plan(where, columns),
+        },
+      }),
     },
   };
 }
@@ -83,7 +89,9 @@ function operatorsOf(select: CompiledSelect, extraValues: readonly Expression[],
   if (isGrouped) found = planGroups(found, { keys: select.groupBy.map(shown), aggregates }, built.width);
   if (having.length > 0) found = new Filter(found, having, { step: 'having' });
   for (const [i, window] of windows.entries()) found = new Ranking(found, window, built.width + aggregates.length + i);
-  const expressions = outputs.map(({ expression }) => (node.isDistinct ? shown(expression) : expression)).concat(extraValues);
+  const expressions = outputs
+    .map(({ expression }) => (node.isDistinct ? shown(expression) : expression))
+    .concat(extraValues);
   if (usesAssignedVariables && canProjectLast(select)) {
     found = sortedAndLimited({ ...sources, node: found }, select);
     return new Project(new RowByRow(node.locks ? new LockRows(found, handles) : found), expressions);

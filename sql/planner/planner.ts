@@ -35,6 +35,7 @@ export interface PlannedQuery {
   /** The tables of `FROM`. Missing for a union and for groups, whose rows are no rows of the tables. */
   readonly from?: {
     readonly sources: readonly ScopeSource[];
+    readonly hasWindows: boolean;
     /** Plans the query again, with the values of these columns after those of the result. */
     withColumns(columns: readonly SourceColumn[]): PlanNode;
   };

@@ -182,3 +182,35 @@ test('a statement that writes nothing ends when its client closes, or when anoth
     await running(0);
   }
 });
+
+test('a driver gets the text of an OK packet without its length, and learns the changes of its session', async () => {
+  const db = await driver({ database: 'test' });
+  await db.query('CREATE TABLE t (id INT PRIMARY KEY)');
+  const [inserted] = await db.query('INSERT INTO t VALUES (1), (2)');
+  expect(inserted).toMatchObject({ info: 'Records: 2  Duplicates: 0  Warnings: 0' });
+  const [set] = await db.query('SET autocommit = 0');
+  expect(set).toMatchObject({ info: '', stateChanges: { systemVariables: { autocommit: 'OFF' } } });
+  const [used] = await db.query('USE information_schema');
+  expect(used).toMatchObject({ stateChanges: { schema: 'information_schema' } });
+});
+
+test.each(['utf8mb4_general_ci', 'utf8mb4_unicode_ci'])('a cast yields to a column with %s', async (collation) => {
+  const db = await driver({ charset: collation.toUpperCase(), rowsAsArray: true });
+  await db.query(`CREATE TABLE t (id INT PRIMARY KEY, ref VARCHAR(20) COLLATE ${collation})`);
+  await db.query("INSERT INTO t VALUES (7, '7 ')");
+  // Unlike the collation of the connection, that of the column ignores the trailing space.
+  const tests = "ref = CAST(id AS CHAR), ref IN (CONCAT(CONVERT(id, CHAR), ''), 'x'), ref LIKE CAST('7%' AS CHAR)";
+  expect(await rowsOf(db.query(`SELECT ${tests} FROM t`))).toEqual([[1, 1, 1]]);
+});
+
+test('a parameter in which no date can be found is NULL beside a date, as in MySQL', async () => {
+  const db = await driver({ rowsAsArray: true });
+  await db.query('CREATE TABLE t (id INT PRIMARY KEY, at DATETIME, KEY (at))');
+  await db.query("INSERT INTO t VALUES (1, '2024-01-01')");
+  const since = (text: string): Promise<unknown> => rowsOf(db.execute('SELECT id FROM t WHERE at > ?', [text]));
+  expect([await since('2020-01-01'), await since('Invalid Date'), await since('2020-01-01')]).toEqual([
+    [[1]],
+    [],
+    [[1]],
+  ]);
+});

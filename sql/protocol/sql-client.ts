@@ -49,6 +49,7 @@ export interface LoginOptions {
   readonly isEncrypted?: boolean;
 }
 
+const AUTHENTICATION_SWITCH = 0xfe;
 const ANSWER_BYTES_MAX = 1024 ** 3;
 const CAPABILITIES =
   CAPABILITY.protocol41 | CAPABILITY.secureConnection | CAPABILITY.authenticationPlugin | CAPABILITY.longPassword;
@@ -95,7 +96,12 @@ export class SqlClient {
     const login = start().terminated('root').integer(proof.length, 1).bytes(proof);
     if (database !== '') login.terminated(database);
     await client.send(login.terminated(PASSWORD_PLUGIN).toBuffer());
-    await client.read();
+    const answer = await client.read();
+    // MySQL asks again with its own plugin. Without a password, the proof of each plugin is empty.
+    if (answer[0] === AUTHENTICATION_SWITCH) {
+      await client.send(Buffer.alloc(0));
+      await client.read();
+    }
     return client;
   }
 

@@ -74,7 +74,11 @@ export class Variables {
   /** The values that `session_track_system_variables` names. It is the same map until a variable is set. */
   get tracked(): ReadonlyMap<string, string> {
     if (this.cachedTracked !== undefined) return this.cachedTracked;
-    const names = new Set(String(this.value('session_track_system_variables')).toLowerCase().match(/\w+|\*/g));
+    const names = new Set(
+      String(this.value('session_track_system_variables'))
+        .toLowerCase()
+        .match(/\w+|\*/g),
+    );
     return (this.cachedTracked = new Map(this.list(false).filter(([name]) => names.has(name) || names.has('*'))));
   }
 

@@ -6,8 +6,9 @@ import { valueTypeOf } from '#sql/catalogue/column-type';
 import { isSameName } from '#sql/catalogue/schema';
 import { compile } from '#sql/expressions/compile';
 import { type Expression, evaluateWithQueries } from '#sql/expressions/expression';
-import { Scope, type ScopeSource, type SourceColumn } from '#sql/expressions/scope';
+import { Scope, type SourceColumn } from '#sql/expressions/scope';
 import type { InsertNode } from '#sql/parser/ast';
+import type { PlannedQuery } from '#sql/planner/planner';
 import { columnsOfTable } from '#sql/planner/query-source';
 
 import type { RowValues } from './row-values';
@@ -23,21 +24,29 @@ export class Upsert {
   private readonly assignments: readonly { readonly id: number; readonly value: Expression | undefined }[];
   private inserted: Row = [];
 
-  /** @param sources the tables of the query, if the assignments can see them */
+  /** @param from the tables of the query, if the assignments can see them */
   constructor(
     { planner }: StatementContext,
     node: InsertNode,
     private readonly table: Table,
     private readonly values: RowValues,
-    sources: readonly ScopeSource[],
+    from: PlannedQuery['from'],
   ) {
+    const sources = from?.sources ?? [];
+    // As in MariaDB, the target's columns hide those of a query with window functions, unless a name has its table.
+    const isHidden = (name: string): boolean =>
+      from?.hasWindows === true && table.columns.some((own) => isSameName(own.name, name));
     // In the row of the assignments, the columns of the query's tables follow those of the target.
     const width = table.columns.length;
     const scope = new Scope([
       { alias: table.name, table, columns: columnsOfTable(table, 0), bit: 1 },
       ...sources.map((source) => ({
         ...source,
-        columns: source.columns.map((column) => ({ ...column, slot: width + column.slot })),
+        columns: source.columns.map((column) => ({
+          ...column,
+          slot: width + column.slot,
+          isMerged: column.isMerged === true || isHidden(column.name),
+        })),
       })),
     ]);
     const columnOf = (column: string, alias = table.name): number => {
@@ -71,7 +80,8 @@ export class Upsert {
     const { table, values, assignments } = this;
     this.inserted = rows.inserted;
     const row: Value[] = rows.old.slice(0, table.columns.length);
-    for (const [i, { column }] of this.sourceColumns.entries()) row[table.columns.length + column.slot] = rows.source[i]!;
+    for (const [i, { column }] of this.sourceColumns.entries())
+      row[table.columns.length + column.slot] = rows.source[i]!;
     for (const { id, value } of assignments)
       row[id] = values.stored(
         id,

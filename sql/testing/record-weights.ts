@@ -10,7 +10,7 @@ import { createConnection } from 'mysql2/promise';
 import { collationNamed } from '#sql/values/collations';
 import { RADIX } from '#sql/values/weights/weight-table';
 
-import { withMariaDb } from './golden/mariadb-server';
+import { MARIADB, withRealServer } from './golden/real-servers';
 
 const TABLES = {
   GENERAL: 'utf8mb4_general_ci',
@@ -74,7 +74,7 @@ function lengthOfRun(all: readonly (readonly number[])[], start: number, step: n
   return end - start;
 }
 
-void withMariaDb(async (port) => {
+void withRealServer(MARIADB, async (port) => {
   let source = HEADER;
   for (const [name, collation] of Object.entries(TABLES)) {
     const runs = printRuns(await readWeights(port, collation)).join(' ');

@@ -33,7 +33,9 @@ export function stringTypeOf(types: readonly SqlType[], operation = 'concat'): S
     )
     .filter(isString);
   if (strings.length === 0) return { kind: 'text', coercibility: Coercibility.NUMERIC };
-  const { collation, coercibility, isOfCast } = strings.map(candidateOf).reduce((left, right) => merge(left, right, operation));
+  const { collation, coercibility, isOfCast } = strings
+    .map(candidateOf)
+    .reduce((left, right) => merge(left, right, operation));
   const strength = coercibility === Coercibility.COERCIBLE ? {} : { coercibility };
   // Bytes that lose against a text are converted to its character set.
   return collation === BINARY_COLLATION

@@ -136,8 +136,7 @@ export function isValidDate(value: NotNull): boolean {
   return toDateParts(value) !== undefined && (isNumber(value) || !dateOfText(textToParse(value))!.hasRest);
 }
 
-/** A date that no time follows. */
-const DATE_ONLY = /^\s*(\d+)[-/]\d+[-/]\d+(?!\d|(?:T|\s+|[!-/:-@])\d)/;
+const DATE_ONLY = /^\s*(\d+)[-/]\d+[-/]\d+\s*$/;
 
 /** The part of a value that is read as a time. Of a text with only a date, MySQL reads the first number. */
 export function timePart(value: NotNull, from: SqlType): NotNull {

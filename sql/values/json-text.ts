@@ -1,13 +1,22 @@
 /** Parses and prints JSON. `JSON.parse` would round large numbers, and would sort keys that look like integers. */
 import { bytesOf } from '#kit/bytes';
+import { unsupported } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 
 import { compareText } from './compare-text';
 import { toText } from './convert';
+import { formatDouble } from './format-double';
 import { Coercibility, type SqlType, isExact, isJson } from './sql-type';
 
 /** A scalar is its text as written: a string has its quotes. So has a key. */
-export type Json = string | { readonly items: readonly Json[]; readonly keys?: readonly string[] };
+export type Json = string | JsonContainer;
+
+interface JsonContainer {
+  readonly items: readonly Json[];
+  readonly keys?: readonly string[];
+  /** Whether it is a result of `normalized`. */
+  readonly isNormalized?: boolean;
+}
 
 export const JSON_TYPE: SqlType = { kind: 'text', coercibility: Coercibility.SYSCONST, declared: { name: 'json' } };
 
@@ -20,6 +29,7 @@ const PLAIN_CHARACTERS = /[ !#-[\]-\uffff]*/y;
 const ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/y;
 
 class JsonParser {
+  hasDuplicateKeys = false;
   private at = 0;
 
   constructor(private readonly text: string) {}
@@ -46,6 +56,7 @@ class JsonParser {
       if (item === undefined) return undefined;
       items.push(item);
     }
+    this.hasDuplicateKeys ||= hasDuplicates(keys);
     return isObject ? { items, keys } : { items };
   }
 
@@ -73,62 +84,62 @@ class JsonParser {
   }
 }
 
+/** Whether two keys are the same, even if they have different escapes. */
+export function hasDuplicates(keys: readonly string[]): boolean {
+  return keys.length > 1 && new Set(keys.map(unquoted)).size < keys.length;
+}
+
 /** @returns `undefined` if the text is no JSON. A document with duplicate keys is `normalized` */
 export function parseJson(text: string): Json | undefined {
-  const json = new JsonParser(text).document();
-  return json !== undefined && hasDuplicateKeys(text) ? normalized(json) : json;
+  const parser = new JsonParser(text);
+  const json = parser.document();
+  return json !== undefined && parser.hasDuplicateKeys ? normalized(json, asDouble) : json;
 }
 
-/** The text of a value of the type JSON. It stays as it was written, unless an object in it has a key twice. */
+/** The text that a `JSON` column stores. It stays as it was written, unless an object in it has a key twice. */
 export function withoutDuplicateKeys(text: string): string {
-  const json = hasDuplicateKeys(text) ? parseJson(text) : undefined;
-  return json === undefined ? text : printJson(json);
+  const json = parseJson(text);
+  return isNormalized(json) ? printJson(json!) : text;
 }
 
-/** Each JSON value that is read from a table is tested, so this builds no tree. For invalid JSON, any result will do. */
-function hasDuplicateKeys(text: string): boolean {
-  const openObjects: Set<string>[] = [];
-  let [stringStart, stringEnd] = [0, 0];
-  for (let at = 0; at < text.length; at++) {
-    const character = text[at];
-    if (character === '"') {
-      stringStart = at;
-      at = closingQuote(text, at);
-      stringEnd = at + 1;
-    } else if (character === '{') openObjects.push(new Set());
-    else if (character === '}') openObjects.pop();
-    else if (character === ':') {
-      const key = text.slice(stringStart, stringEnd);
-      const names = openObjects.at(-1);
-      if (names === undefined || (key.includes('\\') && new JsonParser(key).document() === undefined)) return false;
-      if (names.size === names.add(unquoted(key)).size) return true;
-    }
-  }
-  return false;
-}
-
-function closingQuote(text: string, openingQuote: number): number {
-  let at = openingQuote + 1;
-  while (at < text.length && text[at] !== '"') at += text[at] === '\\' ? 2 : 1;
-  return at;
+export function isNormalized(json: Json | undefined): boolean {
+  return typeof json === 'object' && json.isNormalized === true;
 }
 
 /**
  * A document as MySQL stores it: see `sortedMembers`. Strings have only the escapes that they need.
- * @param spellNumber by default, a number stays as it is. It may have been a `DECIMAL`, whose zeros MySQL keeps
+ * @param spellNumber by default, a number without an exponent stays as it is, because it may have been a `DECIMAL`
  */
-export function normalized(json: Json, spellNumber = (number: string): string => number): Json {
+export function normalized(json: Json, spellNumber = withoutExponent): Json {
   if (typeof json === 'string') return /^[-\d]/.test(json) ? spellNumber(json) : withFewestEscapes(json);
-  if (json.keys === undefined) return { items: json.items.map((item) => normalized(item, spellNumber)) };
+  if (json.keys === undefined)
+    return { items: json.items.map((item) => normalized(item, spellNumber)), isNormalized: true };
   const members = sortedMembers(json.keys, json.items);
   return {
     items: members.map(({ item }) => normalized(item, spellNumber)),
     keys: members.map(({ key }) => withFewestEscapes(key)),
+    isNormalized: true,
   };
 }
 
 function withFewestEscapes(scalar: string): string {
-  return scalar.includes('\\') ? JSON.stringify(JSON.parse(scalar)) : scalar;
+  return scalar[0] === '"' && scalar.includes('\\') ? JSON.stringify(JSON.parse(scalar)) : scalar;
+}
+
+function withoutExponent(number: string): string {
+  return /e/i.test(number) ? asDouble(number) : number;
+}
+
+/** MySQL reads a number with a point or an exponent as a double. Here it stays as it is if it would lose digits. */
+export function asDouble(number: string): string {
+  if (!/[.e]/i.test(number) || !Number.isFinite(Number(number))) return number;
+  const shortest = formatDouble(Number(number));
+  if (significantDigits(shortest) !== significantDigits(number)) return number;
+  return /[.e]/.test(shortest) ? shortest : `${shortest}.0`;
+}
+
+function significantDigits(number: string): string | undefined {
+  return /[1-9](?:\d*[1-9])?/.exec(number.replace(/\.|e.*/gi, ''))?.[0];
 }
 
 interface Member {
@@ -143,7 +154,8 @@ export function sortedMembers(keys: readonly string[], items: readonly Json[]): 
   const byName = new Map<string, Member & { readonly bytes: number }>();
   for (const [i, key] of keys.entries()) {
     const name = unquoted(key);
-    byName.set(name, { key, name, item: items[i]!, bytes: /^[\0-\x7f]*$/.test(name) ? name.length : bytesOf(name).length });
+    const bytes = /^[ -~]*$/.test(name) ? name.length : bytesOf(name).length;
+    byName.set(name, { key, name, item: items[i]!, bytes });
   }
   return [...byName.values()].sort((left, right) => left.bytes - right.bytes || compareText(left.name, right.name));
 }
@@ -167,6 +179,7 @@ export function unquoted(scalar: string): string {
 export function jsonOfValue(value: Value, type: SqlType): string {
   if (value === null) return 'null';
   if ('isBoolean' in type) return value === 0n ? 'false' : 'true';
+  if (type.declared?.name === 'bit') throw unsupported('a BIT in JSON: add 0 to it');
   const text = toText(value, type);
   return isExact(type) || type.kind === 'double' || isJson(type) ? text : JSON.stringify(text);
 }

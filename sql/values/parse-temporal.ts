@@ -2,6 +2,7 @@
 import type { Decimal } from '#kit/sql/decimal';
 
 import { type DateTime, ZERO_DATE, daysInMonth } from './dates';
+import type { TypeKind } from './sql-type';
 
 export interface Parsed<T> {
   readonly value: T;
@@ -12,11 +13,12 @@ export interface Parsed<T> {
 /** Any punctuation separates the parts of a date. */
 const MARK = '[!-/:-@[-`{-~]';
 const DELIMITED_DATE = new RegExp(
-  `^(\\d{1,4})${MARK}(\\d{1,2})${MARK}(\\d{1,2})(?!\\d)` +
-    `(?:(?:T|\\s+|${MARK})(?:(\\d{1,2})(?:${MARK}(\\d{1,2})(?:${MARK}(\\d{1,2})(?:\\.(\\d*))?)?)?Z?)?)?`,
+  `^(\\d+)${MARK}(\\d+)${MARK}(\\d+)` +
+    `(?:(?:T|\\s+|${MARK})(?:(\\d+)(?:${MARK}(\\d+)(?:${MARK}(\\d+)(?:\\.(\\d*))?)?)?(?:Z|:$)?)?)?`,
 );
-const COMPACT_DATE = /^(\d{5,14})(?:T(\d{6}))?(?!\d)(?:\.(\d*))?/;
-const DELIMITED_TIME = /^(-?)(?:(\d+) +(?=\d))?(\d+)(?::(\d+)(?::(\d+))?)?(?:\.(\d*))?/;
+/** Digits after the 14th are ignored. Other digits or punctuation that follow show that the text is no date. */
+const COMPACT_DATE = new RegExp(`^(\\d{5,14})(?:(?<=\\d{14})(?=\\d)|(?:T(\\d{6}))?(?:\\.(\\d*))?(?!${MARK}|\\D*\\d))`);
+const DELIMITED_TIME = /^(-?)(?:(\d+) +(?=\d))?(\d+)(?: *:(\d+)(?::(\d+))?)?(?:\.(\d*))?/;
 /** A text with more days or hours is no time. Smaller ones are only out of range. */
 const TIME_PART_MAX = 2 ** 32 - 2;
 
@@ -41,12 +43,26 @@ function dateOfDigits(digits: string, fraction = ''): DateTime | undefined {
   return dateOfParts([digits.slice(0, yearLength), month, day, hour, minute, second, second && fraction]);
 }
 
+/** Whether a date is written with a time, as `2024-02-29 13` and `240229133000` are. */
+export function hasTimeOfDay(text: string): boolean {
+  const delimited = DELIMITED_DATE.exec(text.trim());
+  return delimited === null ? /^\s*(?:\d{7}(?!\d)|\d{9}|\d+T\d)/.test(text) : delimited[4] !== undefined;
+}
+
+/** How many digits of the fraction of a second a text has. At most 6 count. */
+export function fractionDigits(given: string, readAs: TypeKind): number {
+  const text = given.trim();
+  const isTime = readAs === 'time' && !beginsWithDate(text);
+  const found = isTime ? DELIMITED_TIME.exec(text) : (DELIMITED_DATE.exec(text) ?? COMPACT_DATE.exec(text));
+  return Math.min(6, found?.at(-1)?.length ?? 0);
+}
+
 function dateOfParts(parts: readonly (string | undefined)[]): DateTime | undefined {
   const [years = '', , , , , , fraction] = parts;
   const [written = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = parts.map((part) => Number(part ?? 0));
   const isZero = written + month + day + hour + minute + second === 0;
   const year = years.length !== 2 || isZero ? written : written + (written < 70 ? 2000 : 1900);
-  if (month > 12 || day > 31 || hour > 23 || minute > 59 || second > 59) return undefined;
+  if (year > 9999 || month > 12 || day > 31 || hour > 23 || minute > 59 || second > 59) return undefined;
   return { year, month, day, hour, minute, second, microsecond: microsecondsOf(fraction) };
 }
 
@@ -79,7 +95,7 @@ export function dateOfNumber(number: Decimal): DateTime | undefined {
  */
 export function timeOfText(given: string): Parsed<number> | undefined {
   const text = given.trim();
-  if (/^(-?\d{12}|\d{8}T|\d+[-/]\d+[-/]\d|\d+\D\d+\D\d+[ T]+\d)/.test(text)) {
+  if (beginsWithDate(text)) {
     const date = dateOfText(text);
     if (date === undefined || !isInMonth(date.value)) return undefined;
     return { value: timeOfDay(date.value), hasRest: date.hasRest };
@@ -87,6 +103,11 @@ export function timeOfText(given: string): Parsed<number> | undefined {
   const [, , days = 0, first, minutes] = DELIMITED_TIME.exec(text) ?? [];
   const isTooLarge = Number(days) > TIME_PART_MAX || (minutes !== undefined && Number(first) > TIME_PART_MAX);
   return isTooLarge ? undefined : timeOfParts(text);
+}
+
+/** Whether a text that stands for a time begins with a date. */
+export function beginsWithDate(text: string): boolean {
+  return /^\s*(-?\d{12}|\d{8}T|\d+\D\d+\D\d+[ T]+\d|\d+[-/]\d+[-/]\d+[ T]+\S|\d+-\d+-\d+$)/.test(text);
 }
 
 function timeOfParts(text: string): Parsed<number> | undefined {

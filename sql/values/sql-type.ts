@@ -31,6 +31,8 @@ export interface SqlType {
    * string `"5"` becomes 5, and `true` becomes 1.
    */
   readonly isJsonPart?: boolean;
+  /** Whether the JSON comes from `CAST` or `->`. Only MySQL has them, so functions of this value follow MySQL, too. */
+  readonly isNormalizedJson?: boolean;
   /**
    * Set by `comparisonType` where a comparison converts differently: a value that is no date becomes the zero date, a
    * double is rounded to `scale`, and a text that is compared with JSON becomes a JSON string.

@@ -71,9 +71,9 @@ const PARTS: Readonly<Record<string, (date: DateTime) => string>> = {
   y: ({ year }) => two(year % 100),
 };
 
-/** Whether a pattern has the name of a month, or a position in the week or the year. */
-export function needsMonth(pattern: string): boolean {
-  return /%[abjMUuVvWwXx]/.test(pattern.replaceAll('%%', ''));
+/** The month 0 has no name, and the zero date has no position in a week or a year. */
+export function canFormat({ year, month }: DateTime, pattern: string): boolean {
+  return month > 0 || !(year === 0 ? /%[abjMUuVvWwXx]/ : /%[bM]/).test(pattern.replaceAll('%%', ''));
 }
 
 /** Implements `DATE_FORMAT`, with patterns such as `%Y-%m-%d`. An unknown character after `%` is printed as it is. */

@@ -22,7 +22,7 @@ import {
   fromMilliseconds,
   toMilliseconds,
 } from '#sql/values/dates';
-import { dateOfText, timeOfText } from '#sql/values/parse-temporal';
+import { beginsWithDate, dateOfText, fractionDigits, hasTimeOfDay, timeOfText } from '#sql/values/parse-temporal';
 import { DATE, DATETIME, INTEGER, type SqlType, type TypeKind, decimalType, isString } from '#sql/values/sql-type';
 
 import { asDate, cast } from '../cast';
@@ -32,7 +32,7 @@ import { INT, integerType } from '../integer-types';
 import { incorrectDate } from '../invalid-values';
 import { COERCIBLE_TEXT } from '../strings';
 import { canWarn, isParsedAsNumber, warn } from '../warnings';
-import { formatWithPattern, needsMonth, weekOf } from './date-format';
+import { canFormat, formatWithPattern, weekOf } from './date-format';
 import { type SqlFunction, strict } from './define-function';
 import { type Interval, addInterval, fieldsOf, intervalOf, unitsBetween } from './intervals';
 import { convertTimeZone, findTimeZone } from './time-zones';
@@ -121,6 +121,18 @@ function toDuration(value: NotNull): string | null {
   return us !== undefined && Number.isSafeInteger(us) ? formatTime(us, 6) : toTime(value, 6);
 }
 
+/** Whether `EXTRACT` reads its operand as a time. As in MariaDB, that depends on the unit, too. */
+function isExtractedAsTime(value: NotNull, fields: readonly string[]): boolean {
+  if (fields[0] === 'YEAR') return false;
+  const text = textToParse(value).trim();
+  // Colons can also separate the parts of a date, but here they mean a time.
+  if (/^-?\d+:\d+:\d+(\.\d*)?$/.test(text)) return true;
+  if (typeof value !== 'string') return toDateParts(value) === undefined;
+  if (fields[0] !== 'DAY') return !beginsWithDate(text);
+  const hasDateForm = fields.length === 1 ? /^-?\d+([-/.]\d+[-/.]\d+\D*)?$/ : /^\d{7,}$/;
+  return !hasDateForm.test(text) && toDateParts(value) === undefined;
+}
+
 /** `EXTRACT`. For a compound unit, the digits of the fields are joined: `YEAR_MONTH` gives 202402. */
 const extract: SqlFunction = {
   count: [2, 2],
@@ -130,9 +142,7 @@ const extract: SqlFunction = {
     if (fields.length === 1 && !/DAY|HOUR|MINUTE|SECOND/.test(fields[0]!))
       return DATE_FUNCTIONS[fields[0]!]!.call([operand!], session, fields[0]!);
     return ofDates(fields.length > 1 && fields.includes('MICROSECOND') ? INTEGER : INT, [1, 1], (read, value) => {
-      // Colons can also separate the parts of a date, but here they mean a time.
-      const hasTimeForm = /^\s*-?\d+:\d+:\d+(\.\d*)?\s*$/.test(textToParse(value!));
-      const isTime = fields[0] !== 'YEAR' && (hasTimeForm || toDateParts(value!) === undefined);
+      const isTime = isExtractedAsTime(value!, fields);
       const time = isTime ? timeOf(toDuration(value!)) : undefined;
       const date =
         time === undefined ? read(value!, true) : { ...time, day: Math.floor(time.hour / 24), hour: time.hour % 24 };
@@ -155,11 +165,10 @@ export function secondsScale(operand: Expression, readAs: TypeKind = 'datetime')
   const value = valueIfConstant(operand);
   if (value === null) return 0;
   if (value === undefined) return 6;
-  const text = textToParse(value);
+  const text = textToParse(readAs === 'time' ? timePart(value, operand.type) : value);
   // As in MariaDB, a text that cannot be read has as many digits as any text.
   if ((readAs === 'time' ? timeOfText(text) : dateOfText(text)) === undefined) return 6;
-  const fraction = readAs === 'time' ? /(?:^\s*-?\d*|:\d{1,2}|\d{6})\.(\d{1,6})/ : /(?::\d{1,2}|\d{6})\.(\d{1,6})/;
-  return fraction.exec(text)?.[1]!.length ?? 0;
+  return fractionDigits(text, readAs);
 }
 
 /** The day of the week, from 0 for Sunday to 6. */
@@ -216,7 +225,7 @@ function dateStep(sign: 1 | -1): SqlFunction {
         if (end === undefined) return warnOfOverflow(session);
         if (type.kind === 'date') return formatDate(end);
         // A text gets a time of day only if it had one, or if the unit has one.
-        if (type.kind === 'text' && !hasTime && !hasTimeOfDay(from)) return formatDate(end);
+        if (type.kind === 'text' && !hasTime && !hasTimeOfDay(textToParse(from))) return formatDate(end);
         return formatDateTime(end, scale);
       };
 
@@ -240,11 +249,6 @@ function scaleOfAmount(amount: Expression, unit: string): number {
   if (isParsedAsNumber(amount.type)) return 6;
   if (isString(amount.type)) return 0;
   return secondsScale(amount);
-}
-
-/** Whether a date is written with a time, as `2024-02-29 13:30` and `240229133000` are. */
-function hasTimeOfDay(date: NotNull): boolean {
-  return /:|\d{12}/.test(textToParse(date));
 }
 
 function warnOfOverflow(session: SessionContext): null {
@@ -274,7 +278,10 @@ const fromSecondsSince1970: SqlFunction = {
     const type: SqlType = { kind: 'datetime', scale, ...(omitsZeroFraction && { omitsZeroFraction }) };
     const date = strict(['value'], type, (value) => {
       const us = toDecimal(value, seconds!.type).truncate(6).round(6).unscaled;
-      const found = us < 0n || us / 1_000_000n > UNIX_SECONDS_MAX ? undefined : addInterval(fromMilliseconds(0), { months: 0, us }, 1);
+      const found =
+        us < 0n || us / 1_000_000n > UNIX_SECONDS_MAX
+          ? undefined
+          : addInterval(fromMilliseconds(0), { months: 0, us }, 1);
       if (found === undefined) return null;
       return formatDateTime(found, omitsZeroFraction && found.microsecond === 0 ? 0 : scale);
     }).call([seconds!], session, name);
@@ -284,7 +291,7 @@ const fromSecondsSince1970: SqlFunction = {
 
 const formatted = ofDates(COERCIBLE_TEXT, [2, 2], (read, value, pattern) => {
   const date = read(value!, true);
-  if (date === null || (date.month === 0 && needsMonth(toText(pattern!)))) return null;
+  if (date === null || !canFormat(date, toText(pattern!))) return null;
   return formatWithPattern(date, toText(pattern!));
 });
 
@@ -405,7 +412,9 @@ export const DATE_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
 /** @returns `undefined` unless both values are dates, or both are times */
 function microsecondsBetween(from: NotNull, to: NotNull): number | undefined {
   const [first, second] = [from, to].map((value) =>
-    /\d-\d|\d{8}/.test(textToParse(value)) ? toDateParts(value) : undefined,
+    (typeof value === 'string' ? beginsWithDate(value) : /\d-\d|\d{8}/.test(textToParse(value)))
+      ? toDateParts(value)
+      : undefined,
   );
   if (first !== undefined && second !== undefined) return Number(unitsBetween(first, second, 'MICROSECOND'));
   const [start, end] = [toTime(from, 6), toTime(to, 6)];

@@ -35,7 +35,10 @@ function typeOfExtreme(operands: readonly Expression[]): SqlType {
     if (types.some(({ kind }) => kind === 'date' || kind === 'datetime')) types.forEach(rejectTimeAsDate);
     const type = commonType(types.filter(isTemporal));
     if (type.kind !== 'datetime' && type.kind !== 'time') return type;
-    return { kind: type.kind, scale: operands.reduce((max, operand) => Math.max(max, secondsScale(operand, type.kind)), 0) };
+    return {
+      kind: type.kind,
+      scale: operands.reduce((max, operand) => Math.max(max, secondsScale(operand, type.kind)), 0),
+    };
   }
   if (!types.some((type) => isExact(type) || type.kind === 'double')) return commonType(types);
   const numbers = types.map((type): SqlType => {

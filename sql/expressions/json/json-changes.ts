@@ -3,7 +3,16 @@ import type { ErrorName } from '#kit/sql/error-codes';
 import { sqlError } from '#kit/sql/errors';
 import type { Row, Value } from '#kit/sql/value';
 import { toText } from '#sql/values/convert';
-import { JSON_TYPE, type Json, jsonOfValue, parseJson, printJson, unquoted } from '#sql/values/json-text';
+import {
+  JSON_TYPE,
+  type Json,
+  isNormalized,
+  jsonOfValue,
+  normalized,
+  parseJson,
+  printJson,
+  unquoted,
+} from '#sql/values/json-text';
 
 import { deriveExpression } from '../expression';
 import { type SqlFunction, wrongCount } from '../functions/define-function';
@@ -50,12 +59,14 @@ function changing(width: 1 | 2, rule: Change): SqlFunction {
       if ((operands.length - 1) % width !== 0) throw wrongCount(name);
       const invalid = (errorName: ErrorName, what: string): null =>
         warn(session, sqlError(errorName, `Invalid JSON ${what} in function '${name.toLowerCase()}'`));
+      const isNormalizedJson = operands.some(({ type }) => type.isNormalizedJson === true);
       const compute = (row: Row): Value => {
         const values = operands.map(({ evaluate }) => evaluate(row));
         const textAt = (i: number): string => toText(values[i]!, operands[i]!.type);
         if (values[0] === null) return null;
         let json = parseJson(textAt(0));
         if (json === undefined) return invalid('ER_JSON_SYNTAX', 'text');
+        let followsMySql = isNormalizedJson || isNormalized(json);
         for (let i = 1; i < values.length; i += width) {
           if (values[i] === null) return null;
           const path = parsePath(textAt(i));
@@ -64,11 +75,12 @@ function changing(width: 1 | 2, rule: Change): SqlFunction {
           if (width === 1 && path.legs.length === 0) return invalid('ER_JSON_PATH_EMPTY', "path '$'");
           const value = width === 1 ? undefined : parseJson(jsonOfValue(values[i + 1]!, operands[i + 1]!.type));
           if (width === 2 && value === undefined) return invalid('ER_JSON_SYNTAX', 'text');
+          followsMySql ||= isNormalized(value);
           json = changed(json, path.legs, { ...rule, ...(value !== undefined && { value }) });
         }
-        return printJson(json);
+        return printJson(followsMySql ? normalized(json) : json);
       };
-      return canWarn(deriveExpression(JSON_TYPE, operands, compute), session);
+      return canWarn(deriveExpression({ ...JSON_TYPE, isNormalizedJson }, operands, compute), session);
     },
   };
 }

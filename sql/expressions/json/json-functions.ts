@@ -1,11 +1,21 @@
 /** As in MariaDB, a function returns NULL if its document is no JSON, or if its path is invalid. */
 import type { ErrorName } from '#kit/sql/error-codes';
-import { sqlError } from '#kit/sql/errors';
+import { sqlError, unsupported } from '#kit/sql/errors';
 import { type Value, booleanOf } from '#kit/sql/value';
 import { VALUE_BYTES_MAX } from '#sql/limits/value-size';
 import { UTF8MB4 } from '#sql/values/character-sets';
 import { toText } from '#sql/values/convert';
-import { JSON_TYPE, type Json, jsonOfValue, normalized, parseJson, printJson, unquoted, withoutDuplicateKeys } from '#sql/values/json-text';
+import {
+  JSON_TYPE,
+  type Json,
+  hasDuplicates,
+  isNormalized,
+  jsonOfValue,
+  normalized,
+  parseJson,
+  printJson,
+  unquoted,
+} from '#sql/values/json-text';
 import { Coercibility, type SqlType } from '#sql/values/sql-type';
 
 import type { SessionContext } from '../compile-context';
@@ -30,7 +40,12 @@ function ofDocuments(
   documents: number,
   count: SqlFunction['count'],
   type: SqlType | ((operands: readonly Expression[]) => SqlType),
-  compute: (documents: readonly Json[], paths: readonly Path[], session: SessionContext) => Value,
+  compute: (
+    documents: readonly Json[],
+    paths: readonly Path[],
+    session: SessionContext,
+    followsMySql: boolean,
+  ) => Value,
 ): SqlFunction {
   return {
     count,
@@ -39,11 +54,13 @@ function ofDocuments(
         warn(session, sqlError(errorName, `Syntax error in JSON ${what} in function '${name.toLowerCase()}'`));
       const parsed = (...texts: string[]): Value => {
         const values = texts.slice(0, documents).map(parseJson);
-        const paths = (texts.length > documents ? texts.slice(documents) : ['$']).map(parsePath);
+        const followsMySql = operands[0]!.type.isNormalizedJson === true || isNormalized(values[0]);
+        const pathTexts = texts.length > documents ? texts.slice(documents) : ['$'];
+        const paths = pathTexts.map((text) => parsePath(text, followsMySql));
         if (values.includes(undefined)) return invalid('ER_JSON_SYNTAX', 'text');
         return paths.includes(undefined)
           ? invalid('ER_JSON_PATH_SYNTAX', 'path')
-          : compute(values as Json[], paths as Path[], session);
+          : compute(values as Json[], paths as Path[], session, followsMySql);
       };
       return canWarn(strict(['text'] as 'text'[], type, parsed).call(operands, session, name), session);
     },
@@ -54,11 +71,11 @@ function ofDocuments(
 function atPath(
   count: SqlFunction['count'],
   type: Parameters<typeof ofDocuments>[2],
-  compute: (json: Json) => Value,
+  compute: (json: Json, followsMySql: boolean) => Value,
 ): SqlFunction {
-  return ofDocuments(1, count, type, ([json], [path]) => {
+  return ofDocuments(1, count, type, ([json], [path], _, followsMySql) => {
     const [found] = path!.select(json!);
-    return found === undefined ? null : compute(found);
+    return found === undefined ? null : compute(found, followsMySql);
   });
 }
 
@@ -68,7 +85,8 @@ function textLike([document]: readonly Expression[]): SqlType {
 }
 
 function typeOfPart(operands: readonly Expression[]): SqlType {
-  return { ...textLike(operands), declared: { name: 'json' }, isJsonPart: true };
+  const isNormalizedJson = operands[0]!.type.isNormalizedJson === true;
+  return { ...textLike(operands), declared: { name: 'json' }, isJsonPart: true, isNormalizedJson };
 }
 
 /** Each selected item can be as large as the document, so the result is measured while it grows. */
@@ -93,24 +111,31 @@ export const JSON_ARROW: SqlFunction = {
   count: [2, 2],
   call(operands, session, name) {
     const extract = (text: string, pathText: string): Value => {
-      const [json, path] = [parseJson(text), parsePath(pathText)];
+      const [json, path] = [parseJson(text), parsePath(pathText, true)];
       if (json === undefined)
         throw sqlError('ER_INVALID_JSON_TEXT_IN_PARAM', 'Invalid JSON text in argument 1 to function json_extract');
       if (path === undefined) throw sqlError('ER_INVALID_JSON_PATH', 'Invalid JSON path expression');
+      // In MySQL, such a path also finds each scalar, as an array of one value.
+      if (/\*\*\s*\[\s*(?:0|last)/.test(pathText)) throw unsupported('** before a position in the path of ->');
       // A wildcard finds the members in their order. Without one, only the selected part needs that order.
       if (path.hasWildcard) return extracted(normalized(json), [path], session);
       const [found] = path.select(json);
       return found === undefined ? null : printJson(normalized(found));
     };
-    return canWarn(strict(['text', 'text'], typeOfPart, extract).call(operands, session, name), session);
+    const type: SqlType = { ...typeOfPart(operands), isNormalizedJson: true };
+    return canWarn(strict(['text', 'text'], type, extract).call(operands, session, name), session);
   },
 };
 
-function typeName(json: Json): string {
+function typeName(json: Json, followsMySql: boolean): string {
   if (typeof json !== 'string') return json.keys === undefined ? 'ARRAY' : 'OBJECT';
   if (json[0] === '"') return 'STRING';
   if (json === 'null') return 'NULL';
-  return json === 'true' || json === 'false' ? 'BOOLEAN' : json.includes('.') ? 'DOUBLE' : 'INTEGER';
+  if (json === 'true' || json === 'false') return 'BOOLEAN';
+  if (!followsMySql) return json.includes('.') ? 'DOUBLE' : 'INTEGER';
+  const integer = /^-?\d{1,20}$/.test(json) ? BigInt(json) : undefined;
+  if (integer === undefined || integer < -(2n ** 63n) || integer >= 2n ** 64n) return 'DOUBLE';
+  return integer >= 2n ** 63n ? 'UNSIGNED INTEGER' : 'INTEGER';
 }
 
 const CONTAINS_STEPS_MAX = 2_000_000;
@@ -136,29 +161,33 @@ function areEqual(left: string, right: string): boolean {
   return left === right || (/[.eE]/.test(left + right) && Number(left) === Number(right));
 }
 
-/** Defines a function that builds a document from any values. */
-function building(print: (values: readonly Value[], types: readonly SqlType[]) => string, multipleOf = 1): SqlFunction {
+/** Defines a function that builds a document from any values. The items of the document are texts of JSON. */
+function building(
+  build: (values: readonly Value[], types: readonly SqlType[]) => { items: string[]; keys?: string[] },
+  multipleOf = 1,
+): SqlFunction {
   return {
     count: [0, Infinity],
     call(operands, _, name) {
       if (operands.length % multipleOf !== 0) throw wrongCount(name);
       const types = operands.map(({ type }) => type);
-      return deriveExpression(JSON_TYPE, operands, (row) =>
-        print(
-          operands.map(({ evaluate }) => evaluate(row)),
-          types,
-        ),
-      );
+      const isNormalizedJson = types.some((type) => type.isNormalizedJson === true);
+      return deriveExpression({ ...JSON_TYPE, isNormalizedJson }, operands, (row) => {
+        const values = operands.map(({ evaluate }) => evaluate(row));
+        const json = build(values, types);
+        if (!isNormalizedJson && !hasDuplicates(json.keys ?? [])) return printJson(json);
+        return printJson(normalized({ ...json, items: json.items.map((item) => parseJson(item) ?? item) }));
+      });
     },
   };
 }
 
-function printObject(values: readonly Value[], types: readonly SqlType[]): string {
-  const members = Array.from({ length: values.length / 2 }, (_, i) => {
-    const key = JSON.stringify(toText(values[2 * i] ?? '', types[2 * i]));
-    return `${key}: ${jsonOfValue(values[2 * i + 1]!, types[2 * i + 1]!)}`;
-  });
-  return withoutDuplicateKeys(`{${members.join(', ')}}`);
+function buildObject(values: readonly Value[], types: readonly SqlType[]): { items: string[]; keys: string[] } {
+  const starts = Array.from({ length: values.length / 2 }, (_, i) => 2 * i);
+  return {
+    keys: starts.map((at) => JSON.stringify(toText(values[at] ?? '', types[at]))),
+    items: starts.map((at) => jsonOfValue(values[at + 1]!, types[at + 1]!)),
+  };
 }
 
 export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
@@ -168,7 +197,8 @@ export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
     return booleanOf(text !== undefined && parseJson(text) !== undefined);
   }),
   JSON_EXTRACT: ofDocuments(1, [2, Infinity], typeOfPart, ([json], paths, session) => extracted(json!, paths, session)),
-  JSON_VALUE: atPath([2, 2], textLike, (json) => {
+  JSON_VALUE: atPath([2, 2], textLike, (json, followsMySql) => {
+    if (followsMySql && json !== 'null') return unquoted(printJson(json));
     if (typeof json !== 'string' || json === 'null') return null;
     return json === 'true' ? '1' : json === 'false' ? '0' : unquoted(json);
   }),
@@ -186,6 +216,6 @@ export const JSON_FUNCTIONS: Readonly<Record<string, SqlFunction>> = {
     const [found] = path!.hasWildcard ? [] : path!.select(json!);
     return found === undefined ? null : booleanOf(contains(found, candidate!));
   }),
-  JSON_ARRAY: building((values, types) => `[${values.map((value, i) => jsonOfValue(value, types[i]!)).join(', ')}]`),
-  JSON_OBJECT: building(printObject, 2),
+  JSON_ARRAY: building((values, types) => ({ items: values.map((value, i) => jsonOfValue(value, types[i]!)) })),
+  JSON_OBJECT: building(buildObject, 2),
 };

@@ -18,8 +18,11 @@ const STEP = /\s*(?:(\*\*)|\.\s*(\*|"(?:[^"\\]|\\.)*"|[^\s.[*"]+)|\[([^\]]*)\])/
 const INDEX = /^(?:(\d+)|last(?:\s*-\s*(\d+))?|-(\d+))$/;
 const PATH_LENGTH_MAX = 1_000;
 
-/** @returns `undefined` if the text is no path */
-export function parsePath(text: string): Path | undefined {
+/**
+ * @param followsMySql MySQL has no negative positions, and its `**` finds the outer values first
+ * @returns `undefined` if the text is no path
+ */
+export function parsePath(text: string, followsMySql = false): Path | undefined {
   const path = text.trim();
   if (path[0] !== '$' || path.length > PATH_LENGTH_MAX || path.endsWith('**')) return undefined;
   const steps: Step[] = [];
@@ -30,7 +33,9 @@ export function parsePath(text: string): Path | undefined {
     const [all, anyDepth, key, inBrackets] = STEP.exec(path) ?? [];
     const index = inBrackets?.trim();
     if (all === undefined || (anyDepth !== undefined && hasDescendants)) return undefined;
-    const step = anyDepth !== undefined ? descendants : key !== undefined ? member(key) : elements(index!);
+    if (followsMySql && index?.split(/\bto\b/).some((bound) => bound.trim()[0] === '-') === true) return undefined;
+    const below: Step = (json) => descendants(json, followsMySql);
+    const step = anyDepth !== undefined ? below : key !== undefined ? member(key) : elements(index!);
     if (step === undefined) return undefined;
     steps.push(step);
     hasDescendants ||= anyDepth !== undefined;
@@ -46,9 +51,11 @@ export function parsePath(text: string): Path | undefined {
   };
 }
 
-/** The values inside a value, and then the value itself. */
-function descendants(json: Json): readonly Json[] {
-  return typeof json === 'string' ? [] : [...json.items.flatMap(descendants), json];
+/** The arrays and objects inside a value, and the value itself. */
+function descendants(json: Json, isOuterFirst: boolean): readonly Json[] {
+  if (typeof json === 'string') return [];
+  const inner = json.items.flatMap((item) => descendants(item, isOuterFirst));
+  return isOuterFirst ? [json, ...inner] : [...inner, json];
 }
 
 function member(key: string): Step | undefined {

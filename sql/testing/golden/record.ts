@@ -1,23 +1,27 @@
-/** `npm run record:sql [FILE …]`: writes MariaDB's answers into golden scripts. Default: into all of them. */
+/** `npm run record:sql [FILE …]`: writes the answers of real servers into golden scripts. Default: into all of them. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { withMariaDb } from './mariadb-server';
 import { withMemoryServer } from './memory-server';
+import { MARIADB, MYSQL, withRealServer } from './real-servers';
 import { runScript } from './run-script';
-import { SCRIPTS, printScript, readScript, scriptNames } from './script';
+import { SCRIPTS, type Tag, printScript, readScript, scriptNames } from './script';
 
 async function record(port: number, path: string): Promise<void> {
   const blocks = readScript(path);
   const common = blocks.map((block) => ({
     ...block,
-    statements: block.statements.filter(({ tags }) => !tags.has('typekv')),
+    statements: block.statements.filter(({ tags }) => !tags.has('typekv') && !tags.has('mysql')),
   }));
-  const hasOwn = blocks.some(({ statements }, i) => statements.length > common[i]!.statements.length);
-  const own = hasOwn ? await withMemoryServer((ownPort) => runScript(ownPort, blocks)) : [];
+  const has = (tag: Tag): boolean => blocks.some(({ statements }) => statements.some(({ tags }) => tags.has(tag)));
+  const own = has('typekv') ? await withMemoryServer((ownPort) => runScript(ownPort, blocks)) : [];
+  const ofMySql = has('mysql') ? await withRealServer(MYSQL, (at) => runScript(at, blocks, MYSQL.collation)) : [];
   const others = await runScript(port, common);
   const recorded = blocks.map((block, i) => {
-    const outputs = block.statements.map(({ tags }, j) => (tags.has('typekv') ? own[i]![j] : others[i]!.shift()));
+    const outputs = block.statements.map(({ tags }, j) => {
+      if (tags.has('typekv')) return own[i]![j];
+      return tags.has('mysql') ? ofMySql[i]![j] : others[i]!.shift();
+    });
     return { ...block, output: outputs.join('\n') };
   });
   writeFileSync(path, printScript(recorded));
@@ -25,7 +29,7 @@ async function record(port: number, path: string): Promise<void> {
 
 async function main(files: readonly string[]): Promise<void> {
   const paths = files.length > 0 ? files : scriptNames().map((name) => join(SCRIPTS, name));
-  await withMariaDb(async (port) => {
+  await withRealServer(MARIADB, async (port) => {
     for (const path of paths) await record(port, path);
   });
 }

@@ -2,10 +2,8 @@ import { isUtf8 } from 'node:buffer';
 
 import { SqlServerError, type ColumnDefinition, type RawSqlResponse, SqlClient } from '#sql/protocol/sql-client';
 
+import { MARIADB } from './real-servers';
 import type { Block, Statement, Tag } from './script';
-
-/** The collation that is TypeKV's default, by its name in MariaDB. */
-const COLLATION = 'utf8mb4_uca1400_nopad_ai_ci';
 
 /** The database in which each script begins. It is empty then. */
 const DATABASE = 'golden';
@@ -26,16 +24,20 @@ const BINARY_CHARACTER_SET = 63;
 const FIRST_STRING_TYPE = 247;
 
 /** Runs a script on a server of this machine. @returns the output of each statement, by block */
-export async function runScript(port: number, blocks: readonly Block[]): Promise<string[][]> {
+export async function runScript(
+  port: number,
+  blocks: readonly Block[],
+  collation = MARIADB.collation,
+): Promise<string[][]> {
   const clients = new Map<string, SqlClient>();
   const clientOf = async ({ connection }: Statement): Promise<SqlClient> => {
-    if (!clients.has(connection)) clients.set(connection, await connect(port, DATABASE));
+    if (!clients.has(connection)) clients.set(connection, await connect(port, DATABASE, collation));
     return clients.get(connection)!;
   };
-  const first = await connect(port, '');
+  const first = await connect(port, '', collation);
   try {
     await first.query(`DROP DATABASE IF EXISTS ${DATABASE}`);
-    await first.query(`CREATE DATABASE ${DATABASE} COLLATE ${COLLATION}`);
+    await first.query(`CREATE DATABASE ${DATABASE} COLLATE ${collation}`);
     const outputs: string[][] = [];
     for (const { statements } of blocks) {
       outputs.push([]);
@@ -47,9 +49,9 @@ export async function runScript(port: number, blocks: readonly Block[]): Promise
   }
 }
 
-async function connect(port: number, database: string): Promise<SqlClient> {
+async function connect(port: number, database: string, collation: string): Promise<SqlClient> {
   const client = await SqlClient.connect(port, { database });
-  await client.query(`SET NAMES utf8mb4 COLLATE ${COLLATION}`);
+  await client.query(`SET NAMES utf8mb4 COLLATE ${collation}`);
   return client;
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 export const SCRIPTS = join(__dirname, '../../scripts');
 
-const TAGS = ['types', 'id', 'message', 'sorted', 'typekv'] as const;
+const TAGS = ['types', 'id', 'message', 'sorted', 'mysql', 'typekv'] as const;
 export type Tag = (typeof TAGS)[number];
 
 export interface Statement {

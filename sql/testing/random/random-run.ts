@@ -56,11 +56,11 @@ export function isError(answer: string): boolean {
 }
 
 /** Gives the connection an empty database. */
-export async function reset(client: SqlClient, database: string): Promise<void> {
+export async function reset(client: SqlClient, database: string, collation: string): Promise<void> {
   await client.query('ROLLBACK');
-  await client.query('SET NAMES utf8mb4 COLLATE utf8mb4_uca1400_nopad_ai_ci');
+  await client.query(`SET NAMES utf8mb4 COLLATE ${collation}`);
   await client.query(`DROP DATABASE IF EXISTS ${database}`);
-  await client.query(`CREATE DATABASE ${database} COLLATE utf8mb4_uca1400_nopad_ai_ci`);
+  await client.query(`CREATE DATABASE ${database} COLLATE ${collation}`);
   await client.query(`USE ${database}`);
 }
 

@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { SqlClient } from '#sql/protocol/sql-client';
-import { withMariaDb } from '#sql/testing/golden/mariadb-server';
+import { MARIADB, withRealServer } from '#sql/testing/golden/real-servers';
 
 import { answerTo, reset, stepsOf } from './random-run';
 
@@ -18,7 +18,7 @@ export const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
 export async function hashOfRun(port: number, seed: number): Promise<string> {
   const client = await SqlClient.connect(port);
   try {
-    await reset(client, 'recorded');
+    await reset(client, 'recorded', MARIADB.collation);
     const hash = createHash('sha256');
     const steps = stepsOf(seed);
     for (let next = steps.next(); next.done !== true;) {
@@ -38,4 +38,4 @@ async function record(port: number): Promise<void> {
   writeFileSync(RECORDED_RUNS, `${JSON.stringify(hashes, undefined, 2)}\n`);
 }
 
-if (require.main === module) void withMariaDb(record);
+if (require.main === module) void withRealServer(MARIADB, record);
