@@ -68,6 +68,8 @@ export function replaceInvalid(
 export function comparedWithDate(operand: Expression, other: SqlType, session: SessionContext): Expression {
   const isBesideDate = other.kind === 'date' || other.kind === 'datetime';
   if (!isBesideDate || !isString(operand.type) || isJson(operand.type) || isRejected(operand, session)) return operand;
+  // A check has no effects. It stays as in MariaDB, because an error would end every write of a table that has it.
+  if (session.effects === undefined) return operand;
   const value = valueIfConstant(operand) ?? null;
   if (value === null || mayBeDate(textToParse(value))) return operand;
   const shown = printValue(value).slice(0, 128);

@@ -29,6 +29,8 @@ export interface TextSettings extends StoredSql {
   readonly characterSet: string;
   /** Whether the name `utf8` stands for `utf8mb4`. Default: it stands for `utf8mb3`. */
   readonly isUtf8Mb4?: boolean;
+  /** Whether the text is that of a view or a check, which an earlier release may have accepted. */
+  readonly isStored?: boolean;
 }
 
 export const DEFAULT_TEXT_SETTINGS: TextSettings = {
@@ -39,7 +41,7 @@ export const DEFAULT_TEXT_SETTINGS: TextSettings = {
 
 /** The settings with which the SQL of a view or a check is parsed. */
 export function settingsOfStored({ collation, usesDefaultCollations }: StoredSql): TextSettings {
-  return { characterSet: 'utf8mb4', collation, usesDefaultCollations };
+  return { characterSet: 'utf8mb4', collation, usesDefaultCollations, isStored: true };
 }
 
 /** The tokens of a statement are in memory together, so their number is limited. */

@@ -64,7 +64,7 @@ export function parseLiteral(tokens: TokenStream): ExpressionNode | undefined {
   if (word === 'N' && second.at === end) return introduced(tokens, UTF8MB3);
   if (word !== 'DATE' && word !== 'TIMESTAMP' && word !== 'TIME') return undefined;
   tokens.take();
-  return dateLiteral(word, tokens.text());
+  return dateLiteral(word, tokens.text(), tokens.settings);
 }
 
 /** A text of the client, as a literal or as a parameter. If it has bytes that are no characters, it stays bytes. */
@@ -128,10 +128,10 @@ function doubleLiteral(text: string): Literal {
   throw sqlError('ER_ILLEGAL_VALUE_FOR_TYPE', `Illegal double '${text.slice(0, 192)}' value found during parsing`);
 }
 
-function dateLiteral(word: string, text: string): ExpressionNode {
+function dateLiteral(word: string, text: string, { isStored }: TextSettings): ExpressionNode {
   const scale = fractionDigits(text, word === 'TIME' ? 'time' : 'datetime');
   const value = word === 'DATE' ? toDate(text) : word === 'TIME' ? toTime(text, scale) : toDateTime(text, scale);
-  if (value === null || !hasExactlyType(word, text)) throw incorrectLiteral(word, text);
+  if (value === null || (isStored !== true && !hasExactlyType(word, text))) throw incorrectLiteral(word, text);
   return literal(value, word === 'DATE' ? { kind: 'date' } : { kind: word === 'TIME' ? 'time' : 'datetime', scale });
 }
 

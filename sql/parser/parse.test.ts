@@ -67,3 +67,9 @@ test('a mistake is reported with its place', () => {
 test('too many parentheses are refused before the stack overflows', () => {
   expect(() => parse(`SELECT ${'('.repeat(100_000)}1`)).toThrow('200 parentheses');
 });
+
+test('a stored check can have a date literal that a statement cannot have', () => {
+  const literal = "TIMESTAMP '2024-01-01'";
+  expect(parseCondition({ condition: literal })).toMatchObject({ value: '2024-01-01 00:00:00' });
+  expect(() => parse(`SELECT ${literal}`)).toThrow('Incorrect TIMESTAMP value');
+});

@@ -9,6 +9,7 @@ import type { RandomIntegers } from '#harness/checkers/linearizability/random/ra
 import { fuzz, mutatedBytes } from '#harness/testing/fuzz';
 import { SqlClient, SqlServerError } from '#sql/protocol/sql-client';
 import { withMemoryServer } from '#sql/testing/golden/memory-server';
+import { MARIADB } from '#sql/testing/golden/real-servers';
 import { SCRIPTS, readScript, scriptNames } from '#sql/testing/golden/script';
 import { Random } from '#sql/testing/random/random';
 import { reset, stepsOf } from '#sql/testing/random/random-run';
@@ -120,7 +121,7 @@ test('no statement and no parameter causes an internal error, an infinite number
     withMemoryServer(async (port) => {
       const client = await SqlClient.connect(port);
       const session = new FuzzedSession(client, random);
-      await reset(client, 'golden');
+      await reset(client, 'golden', MARIADB.collation);
       const send = random.chance(80) ? sendExtremes : random.pick([sendScript, sendScript, sendRandomRun]);
       await send(session, random);
       client.close();

@@ -1,4 +1,4 @@
-/** Goal: the server answers as MariaDB does. Method: golden scripts, over a socket. */
+/** Goal: the server answers as MariaDB or MySQL does. Method: golden scripts, over a socket. */
 import { join } from 'node:path';
 
 import { withMemoryServer } from './memory-server';
