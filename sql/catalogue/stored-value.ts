@@ -240,6 +240,8 @@ export function decodeDefault(text: string, { name, type }: NamedType): Value {
   // Such a text can have more digits of a second than its column. The stored rows have the rounded value.
   const date = kindOf(type) === 'datetime' ? parseDateTime(text) : undefined;
   if (date !== undefined) return formatDateTime(roundFraction(date, type.scale ?? 0), type.scale ?? 0);
+  // The stored rows have midnight for a default that is only a date.
+  if (type.name === 'time' && timePart(text, TEXT) !== text) return formatTime(0, type.scale ?? 0);
   return toStored(text, TEXT, type, place);
 }
 

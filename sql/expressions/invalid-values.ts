@@ -67,7 +67,8 @@ export function replaceInvalid(
  */
 export function comparedWithDate(operand: Expression, other: SqlType, session: SessionContext): Expression {
   const isBesideDate = other.kind === 'date' || other.kind === 'datetime';
-  if (!isBesideDate || !isString(operand.type) || isJson(operand.type) || isRejected(operand, session)) return operand;
+  if (!isBesideDate || !isParsedAsNumber(operand.type) || isJson(operand.type) || isRejected(operand, session))
+    return operand;
   // A check has no effects. It stays as in MariaDB, because an error would end every write of a table that has it.
   if (session.effects === undefined) return operand;
   const value = valueIfConstant(operand) ?? null;

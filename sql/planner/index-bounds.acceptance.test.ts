@@ -35,8 +35,14 @@ const VALUES = [
     '20200102',
     '1234567890123456789e0',
   ],
-  ["'1'", "'a'", "'abc'", "'1234567890123456789'", "'2020-01-02 00:00:00.55'", "CAST('2020-01-02' AS DATE)"],
+  ["''", "'1'", "'a'", "'abc'", "'1234567890123456789'", "'2020-01-02 00:00:00.55'", "CAST('2020-01-02' AS DATE)"],
 ].flat();
+
+/** A date is compared neither with a `TIME`, a `YEAR` or a `BIT`, nor with a text in which no date can be found. */
+function isRefused(type: string, value: string): boolean {
+  if (type.startsWith('DATE')) return /^x?'\w+'$/.test(value);
+  return /^(TIME|YEAR|BIT)/.test(type) && value.includes('DATE');
+}
 
 test.each(COLUMNS.map(([type, values, key = 'v']) => [type, values, key]))(
   'an index on %s changes no result',
@@ -49,7 +55,7 @@ test.each(COLUMNS.map(([type, values, key = 'v']) => [type, values, key]))(
       `INSERT INTO plain VALUES ${rows}`,
     );
     const conditions = [
-      ...VALUES.filter((value) => !/^(TIME|YEAR|BIT)/.test(type) || !value.includes('DATE')).flatMap((value) =>
+      ...VALUES.filter((value) => !isRefused(type, value)).flatMap((value) =>
         ['<=>', '<=', '>='].map((operator) => `v ${operator} ${value}`),
       ),
       ...["'a%'", "'a %'", "'abc%'", "'1%'", "'2020%'"].map((pattern) => `v LIKE ${pattern}`),

@@ -41,7 +41,7 @@ const RULES: readonly Rule[] = [
     pair: [/^TIMESTAMP/, /^(?!TIMESTAMP|=('|DATE '|TIMESTAMP ')?(20[0-3]\d-|1970-|0000-))/],
   },
   {
-    reason: 'Stated: COALESCE, MIN and UNION keep the form of a BIT or a YEAR. MariaDB mostly prints a number.',
+    reason: 'Stated: MIN and UNION keep the form of a BIT or a YEAR. MariaDB mostly prints a number.',
     uses: ['coalesce', 'union'],
     pair: [/^(BIT|YEAR)/, /./],
   },
@@ -91,6 +91,11 @@ const RULES: readonly Rule[] = [
     pair: [/^(YEAR|BIT)/, /^=?(DATE|TIME)/],
   },
   {
+    reason: 'Stated: a date is not compared with a text in which no date can be found, as in MySQL.',
+    uses: ['compare'],
+    pair: [DATE, /^=(_\w+ ?|[xN])?'(?!'$|\d+-(0?\d|1[0-2])-[0-3]?\d\b(?! 24))/],
+  },
+  {
     reason: 'Stated: JSON is compared by its value. MariaDB compares its text.',
     uses: ['compare'],
     pair: [/^JSON/, /./],
@@ -114,11 +119,6 @@ const RULES: readonly Rule[] = [
     reason: 'MariaDB stores a number below the range of BIGINT as the greatest value or as 0, depending on the type.',
     uses: STORES,
     pair: [/UNSIGNED|^BIT|^SET/, /^='?-\d{19}/],
-  },
-  {
-    reason: 'Stated: a text with only a date is stored as the time 00:00:00.',
-    uses: ['compare', 'cast', ...STORES],
-    pair: [/^=?TIME\b/, /^='\d+-\d+-\d+'/],
   },
   {
     reason: 'Stated: a column refuses bytes that its character set lacks. MariaDB stores any bytes in ascii.',

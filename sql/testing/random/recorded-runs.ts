@@ -12,7 +12,8 @@ import { MARIADB, withRealServer } from '#sql/testing/golden/real-servers';
 import { answerTo, reset, stepsOf } from './random-run';
 
 export const RECORDED_RUNS = join(__dirname, 'recorded-runs.json');
-export const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
+/** The seed 2 has a join whose rows MariaDB misses. MySQL finds the same rows as TypeKV. */
+export const SEEDS = [1, 3, 4, 5, 6, 7, 8, 9];
 
 /** The hash of all statements of a seed and of their answers. */
 export async function hashOfRun(port: number, seed: number): Promise<string> {
