@@ -16,7 +16,7 @@ import {
   toText,
 } from '#sql/values/convert';
 import { FLOAT_MAX } from '#sql/values/format-double';
-import { jsonOfValue, parseJson, printJson } from '#sql/values/json-text';
+import { type Json, asDouble, jsonOfValue, normalized, parseJson, printJson } from '#sql/values/json-text';
 import { roundedSeconds } from '#sql/values/round-seconds';
 import { Coercibility, DATE, type SqlType, isJson, isString, isTemporal } from '#sql/values/sql-type';
 
@@ -43,7 +43,7 @@ export function cast(given: Expression, to: SqlType, length: number | undefined,
       ? checkedNumber(operand, to, session)
       : validated(operand, to, session);
   const change = conversion(operand.type, to, length, session);
-  const type = isString(to) ? { ...to, coercibility: Coercibility.IMPLICIT } : narrowed(to, operand.type);
+  const type = isString(to) ? typeOfString(to) : narrowed(to, operand.type);
   const found = deriveExpression(type, [source], (row) => {
     const value = source.evaluate(row);
     return value === null ? null : change(value);
@@ -54,6 +54,11 @@ export function cast(given: Expression, to: SqlType, length: number | undefined,
 
 function roundsSeconds({ kind }: SqlType, session: SessionContext): boolean {
   return (kind === 'datetime' || kind === 'time') && session.hasMode?.('TIME_ROUND_FRACTIONAL') === true;
+}
+
+function typeOfString(to: SqlType): SqlType {
+  const type = { ...to, coercibility: Coercibility.IMPLICIT };
+  return isJson(to) ? { ...type, isNormalizedJson: true } : { ...type, hasCastCollation: true };
 }
 
 /** A short integer stays short, unless it can wrap around. */
@@ -76,8 +81,7 @@ function conversion(from: SqlType, to: SqlType, length: number | undefined, sess
   if (to.kind === 'integer') return castToInteger(from, to, session);
   if (to.kind === 'decimal') return castToDecimal(from, to.scale!, length ?? 10, session);
   if (to.kind === 'binary') return castToBytes(from, length, session);
-  if (isJson(to))
-    return (value) => castToJson(from.kind === 'integer' ? jsonOfValue(value, from) : toText(value, from));
+  if (isJson(to)) return castToJson(from);
   if (to.kind === 'text') return castToText(from, to, length, session);
   if (to.declared?.name === 'float')
     return (value) => Math.fround(Math.max(-FLOAT_MAX, Math.min(FLOAT_MAX, toDouble(value, from))));
@@ -187,11 +191,23 @@ function decodeLeniently(
   return decode(repaired)!;
 }
 
-function castToJson(text: string): string {
-  const json = parseJson(text);
-  if (json === undefined)
-    throw sqlError('ER_INVALID_JSON_TEXT_IN_PARAM', 'Invalid JSON text in argument 1 to function cast_as_json');
-  return printJson(json);
+/** Only MySQL has this cast, so the result has MySQL's form. */
+function castToJson(from: SqlType): Conversion {
+  return (value) => {
+    if (from.kind === 'binary') throw unsupported('CAST of bytes AS JSON: convert them to a text first');
+    const json = parseJson(from.kind === 'integer' ? jsonOfValue(value, from) : toText(value, from));
+    if (json === undefined || !isValidInMySql(json))
+      throw sqlError('ER_INVALID_JSON_TEXT_IN_PARAM', 'Invalid JSON text in argument 1 to function cast_as_json');
+    if (from.kind === 'double') return asDouble((value as number).toExponential());
+    return printJson(from.kind === 'text' && !isJson(from) ? normalized(json, asDouble) : normalized(json));
+  };
+}
+
+/** Unlike MariaDB, MySQL refuses a number beyond the range of a double, and a surrogate without its partner. */
+function isValidInMySql(json: Json): boolean {
+  if (typeof json !== 'string') return json.items.every(isValidInMySql) && (json.keys ?? []).every(isValidInMySql);
+  if (json[0] !== '"') return Math.abs(Number(json)) !== Infinity;
+  return !json.includes('\\u') || !/[\ud800-\udfff]/u.test(JSON.parse(json) as string);
 }
 
 /**

@@ -5,10 +5,11 @@
 import { type SqlError, sqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 import { isMemberType, isValidDate, isValidTime, printValue, splitNumber, textToParse } from '#sql/values/convert';
-import { type SqlType, isString, isTemporal } from '#sql/values/sql-type';
+import { dateOfText } from '#sql/values/parse-temporal';
+import { type SqlType, isJson, isString, isTemporal } from '#sql/values/sql-type';
 
 import type { SessionContext } from './compile-context';
-import { type Expression, deriveExpression } from './expression';
+import { type Expression, constant, deriveExpression, valueIfConstant } from './expression';
 
 type NotNull = Exclude<Value, null>;
 
@@ -56,6 +57,37 @@ export function replaceInvalid(
   };
   // A column stays a column for the planner, so that a join can still look its values up in an index.
   return operand.isConstant ? deriveExpression(operand.type, [operand], evaluate) : { ...operand, evaluate };
+}
+
+/**
+ * As in MySQL, even a query does not compare a date with a constant text in which no date can be found, as in
+ * `placed > 'Invalid Date'`. MariaDB would find every row. Such a text is an error, and as a parameter it is NULL.
+ * @param other the type of the other operand of `=`, `<` or a similar operator
+ * @throws SqlError ER_WRONG_VALUE
+ */
+export function comparedWithDate(operand: Expression, other: SqlType, session: SessionContext): Expression {
+  const isBesideDate = other.kind === 'date' || other.kind === 'datetime';
+  if (!isBesideDate || !isParsedAsNumber(operand.type) || isJson(operand.type) || isRejected(operand, session))
+    return operand;
+  // A check has no effects. It stays as in MariaDB, because an error would end every write of a table that has it.
+  if (session.effects === undefined) return operand;
+  const value = valueIfConstant(operand) ?? null;
+  if (value === null || mayBeDate(textToParse(value))) return operand;
+  const shown = printValue(value).slice(0, 128);
+  const error = sqlError('ER_WRONG_VALUE', `Incorrect ${other.kind.toUpperCase()} value: '${shown}'`);
+  if (operand.isParameter !== true) throw error;
+  session.warn?.(error);
+  return constant(null, operand.type);
+}
+
+/**
+ * Programs write `''`, `'0'` and `'2024-02-31'` on purpose, so they keep MariaDB's meaning. So do the texts in which
+ * only MySQL finds a date: for it, `'31.12.2020'` is in the year 2031.
+ */
+function mayBeDate(text: string): boolean {
+  if (/^[\s0]*$|^\s*\d+\./.test(text)) return true;
+  // MySQL allows several marks between two parts.
+  return dateOfText(text.replace(/[!-/:-@]{2,}/g, '-')) !== undefined;
 }
 
 /** Whether an invalid value of this operand ends the statement. */

@@ -157,7 +157,8 @@ export class Scope {
   /** Looks a column up in the tables of this query only. */
   findOwn(reference: ColumnReference, place = 'field list'): SourceColumn | undefined {
     const found = this.matches(reference);
-    if (found.length > 1) throw ambiguousColumn(reference.name, place);
+    // Only an upsert can have two tables of one name. As in MySQL, the name with a database means the target then.
+    if (found.length > 1 && reference.database === undefined) throw ambiguousColumn(reference.name, place);
     return found[0];
   }
 

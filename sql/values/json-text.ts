@@ -1,11 +1,22 @@
 /** Parses and prints JSON. `JSON.parse` would round large numbers, and would sort keys that look like integers. */
+import { bytesOf } from '#kit/bytes';
+import { unsupported } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 
+import { compareText } from './compare-text';
 import { toText } from './convert';
+import { formatDouble } from './format-double';
 import { Coercibility, type SqlType, isExact, isJson } from './sql-type';
 
 /** A scalar is its text as written: a string has its quotes. So has a key. */
-export type Json = string | { readonly items: readonly Json[]; readonly keys?: readonly string[] };
+export type Json = string | JsonContainer;
+
+interface JsonContainer {
+  readonly items: readonly Json[];
+  readonly keys?: readonly string[];
+  /** Whether it is a result of `normalized`. */
+  readonly isNormalized?: boolean;
+}
 
 export const JSON_TYPE: SqlType = { kind: 'text', coercibility: Coercibility.SYSCONST, declared: { name: 'json' } };
 
@@ -18,6 +29,7 @@ const PLAIN_CHARACTERS = /[ !#-[\]-\uffff]*/y;
 const ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/y;
 
 class JsonParser {
+  hasDuplicateKeys = false;
   private at = 0;
 
   constructor(private readonly text: string) {}
@@ -44,6 +56,7 @@ class JsonParser {
       if (item === undefined) return undefined;
       items.push(item);
     }
+    this.hasDuplicateKeys ||= hasDuplicates(keys);
     return isObject ? { items, keys } : { items };
   }
 
@@ -71,9 +84,80 @@ class JsonParser {
   }
 }
 
-/** @returns `undefined` if the text is no JSON */
+/** Whether two keys are the same, even if they have different escapes. */
+export function hasDuplicates(keys: readonly string[]): boolean {
+  return keys.length > 1 && new Set(keys.map(unquoted)).size < keys.length;
+}
+
+/** @returns `undefined` if the text is no JSON. A document with duplicate keys is `normalized` */
 export function parseJson(text: string): Json | undefined {
-  return new JsonParser(text).document();
+  const parser = new JsonParser(text);
+  const json = parser.document();
+  return json !== undefined && parser.hasDuplicateKeys ? normalized(json, asDouble) : json;
+}
+
+/** The text that a `JSON` column stores. It stays as it was written, unless an object in it has a key twice. */
+export function withoutDuplicateKeys(text: string): string {
+  const json = parseJson(text);
+  return isNormalized(json) ? printJson(json!) : text;
+}
+
+export function isNormalized(json: Json | undefined): boolean {
+  return typeof json === 'object' && json.isNormalized === true;
+}
+
+/**
+ * A document as MySQL stores it: see `sortedMembers`. Strings have only the escapes that they need.
+ * @param spellNumber by default, a number without an exponent stays as it is, because it may have been a `DECIMAL`
+ */
+export function normalized(json: Json, spellNumber = withoutExponent): Json {
+  if (typeof json === 'string') return /^[-\d]/.test(json) ? spellNumber(json) : withFewestEscapes(json);
+  if (json.keys === undefined)
+    return { items: json.items.map((item) => normalized(item, spellNumber)), isNormalized: true };
+  const members = sortedMembers(json.keys, json.items);
+  return {
+    items: members.map(({ item }) => normalized(item, spellNumber)),
+    keys: members.map(({ key }) => withFewestEscapes(key)),
+    isNormalized: true,
+  };
+}
+
+function withFewestEscapes(scalar: string): string {
+  return scalar[0] === '"' && scalar.includes('\\') ? JSON.stringify(JSON.parse(scalar)) : scalar;
+}
+
+function withoutExponent(number: string): string {
+  return /e/i.test(number) ? asDouble(number) : number;
+}
+
+/** MySQL reads a number with a point or an exponent as a double. Here it stays as it is if it would lose digits. */
+export function asDouble(number: string): string {
+  if (!/[.e]/i.test(number) || !Number.isFinite(Number(number))) return number;
+  const shortest = formatDouble(Number(number));
+  if (significantDigits(shortest) !== significantDigits(number)) return number;
+  return /[.e]/.test(shortest) ? shortest : `${shortest}.0`;
+}
+
+function significantDigits(number: string): string | undefined {
+  return /[1-9](?:\d*[1-9])?/.exec(number.replace(/\.|e.*/gi, ''))?.[0];
+}
+
+interface Member {
+  readonly key: string;
+  /** The key without its quotes and escapes. */
+  readonly name: string;
+  readonly item: Json;
+}
+
+/** The members of an object in MySQL's order: names with fewer bytes come first. Of duplicates, the last one stays. */
+export function sortedMembers(keys: readonly string[], items: readonly Json[]): readonly Member[] {
+  const byName = new Map<string, Member & { readonly bytes: number }>();
+  for (const [i, key] of keys.entries()) {
+    const name = unquoted(key);
+    const bytes = /^[ -~]*$/.test(name) ? name.length : bytesOf(name).length;
+    byName.set(name, { key, name, item: items[i]!, bytes });
+  }
+  return [...byName.values()].sort((left, right) => left.bytes - right.bytes || compareText(left.name, right.name));
 }
 
 export function printJson(json: Json): string {
@@ -95,6 +179,7 @@ export function unquoted(scalar: string): string {
 export function jsonOfValue(value: Value, type: SqlType): string {
   if (value === null) return 'null';
   if ('isBoolean' in type) return value === 0n ? 'false' : 'true';
+  if (type.declared?.name === 'bit') throw unsupported('a BIT in JSON: add 0 to it');
   const text = toText(value, type);
   return isExact(type) || type.kind === 'double' || isJson(type) ? text : JSON.stringify(text);
 }

@@ -22,6 +22,8 @@ export interface SqlType {
   readonly declared?: ColumnType;
   /** Text and bytes: see `Coercibility`. Missing: that of a literal. */
   readonly coercibility?: number;
+  /** Whether the collation comes from `CAST` or `CONVERT`. It yields to that of a column if the two conflict. */
+  readonly hasCastCollation?: boolean;
   /** Bytes that were written as `0x41` or `b'1'`. Beside a number, they are an unsigned integer. */
   readonly isHexLiteral?: boolean;
   /**
@@ -29,6 +31,8 @@ export interface SqlType {
    * string `"5"` becomes 5, and `true` becomes 1.
    */
   readonly isJsonPart?: boolean;
+  /** Whether the JSON comes from `CAST` or `->`. Only MySQL has them, so functions of this value follow MySQL, too. */
+  readonly isNormalizedJson?: boolean;
   /**
    * Set by `comparisonType` where a comparison converts differently: a value that is no date becomes the zero date, a
    * double is rounded to `scale`, and a text that is compared with JSON becomes a JSON string.

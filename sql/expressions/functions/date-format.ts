@@ -71,6 +71,11 @@ const PARTS: Readonly<Record<string, (date: DateTime) => string>> = {
   y: ({ year }) => two(year % 100),
 };
 
+/** The month 0 has no name, and the zero date has no position in a week or a year. */
+export function canFormat({ year, month }: DateTime, pattern: string): boolean {
+  return month > 0 || !(year === 0 ? /%[abjMUuVvWwXx]/ : /%[bM]/).test(pattern.replaceAll('%%', ''));
+}
+
 /** Implements `DATE_FORMAT`, with patterns such as `%Y-%m-%d`. An unknown character after `%` is printed as it is. */
 export function formatWithPattern(date: DateTime, pattern: string): string {
   return pattern.replace(/%([^])/g, (_, letter: string) => PARTS[letter]?.(date) ?? letter);

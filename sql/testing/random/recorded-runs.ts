@@ -7,18 +7,19 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { SqlClient } from '#sql/protocol/sql-client';
-import { withMariaDb } from '#sql/testing/golden/mariadb-server';
+import { MARIADB, withRealServer } from '#sql/testing/golden/real-servers';
 
 import { answerTo, reset, stepsOf } from './random-run';
 
 export const RECORDED_RUNS = join(__dirname, 'recorded-runs.json');
-export const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
+/** The seed 2 has a join whose rows MariaDB misses. MySQL finds the same rows as TypeKV. */
+export const SEEDS = [1, 3, 4, 5, 6, 7, 8, 9];
 
 /** The hash of all statements of a seed and of their answers. */
 export async function hashOfRun(port: number, seed: number): Promise<string> {
   const client = await SqlClient.connect(port);
   try {
-    await reset(client, 'recorded');
+    await reset(client, 'recorded', MARIADB.collation);
     const hash = createHash('sha256');
     const steps = stepsOf(seed);
     for (let next = steps.next(); next.done !== true;) {
@@ -38,4 +39,4 @@ async function record(port: number): Promise<void> {
   writeFileSync(RECORDED_RUNS, `${JSON.stringify(hashes, undefined, 2)}\n`);
 }
 
-if (require.main === module) void withMariaDb(record);
+if (require.main === module) void withRealServer(MARIADB, record);
