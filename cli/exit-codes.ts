@@ -17,6 +17,8 @@ export const EXIT = {
   internalError: 3,
   /** Ctrl-C. */
   interrupted: 130,
+  /** The reader of the output has left before its end. Shells report the same code for a program that SIGPIPE ends. */
+  closedPipe: 141,
 } as const;
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];

@@ -1,6 +1,6 @@
 import { type Command, CommanderError } from 'commander';
 
-import { guardOutput } from '#server/store-process/process-output';
+import { OutputLost, guardOutput } from '#server/store-process/process-output';
 import { ClusterError } from '#server/system/cluster-error';
 import { describeFileError, isFileError } from '#grader/file-error';
 import { UsageError } from '#grader/usage-error';
@@ -23,10 +23,13 @@ import { enableProgress, showRunning } from './progress/progress';
 export function main(words: string[], load = loadCommand): void {
   guardOutput();
   enableProgress();
-  void runCommand(words, load).then(endCommand);
+  void runCommand(words, load).then(endCommand, endCommand);
 }
 
-/** Runs a command line, prints its error if it has one, and returns its exit code. */
+/**
+ * Runs a command line, prints its error if it has one, and returns its exit code.
+ * @throws OutputLost, which `endCommand` reports
+ */
 export function runCommand(words: string[], load = loadCommand): Promise<ExitCode> {
   return run(words, load).catch(report);
 }
@@ -66,6 +69,7 @@ function messageOf({ code, message }: CommanderError, command: Command): string 
 const SOLUTION_ERRORS = new Set(['NotImplemented', 'SolutionError', 'ForbiddenCall']);
 
 function report(error: unknown): ExitCode {
+  if (error instanceof OutputLost) throw error;
   if (error instanceof UsageError || error instanceof ClusterError) return complain(error.message, EXIT.usage);
   const ofInstallation = describeInstallationError(error);
   if (ofInstallation !== undefined) return complain(ofInstallation, EXIT.internalError);

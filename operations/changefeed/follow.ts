@@ -1,6 +1,5 @@
 import { totalBytes } from '#cluster/changes/change-size';
 import { type AddressProblem, withProblems } from '#cluster/client/connection-problem';
-import { isOutputUseful } from '#server/store-process/process-output';
 import { type Pending, Wait } from '#server/system/waiting';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { printError } from '#cli/print';
@@ -49,7 +48,7 @@ export async function follow(feed: Feed, take: ChangeSink): Promise<ExitCode> {
   const progress = new Progress(feed);
   showInTerminal('Reading the changes up to now');
   let refused: ResolvedChanges | undefined;
-  while (!isStopped && isOutputUseful()) {
+  while (!isStopped) {
     const found: ResolvedChanges | undefined = refused ?? (await nextOf(feed));
     const pending: Pending | void = found === undefined ? stalled(feed) : await take(found);
     refused = pending === undefined ? undefined : found;

@@ -1,4 +1,5 @@
 import { Unavailable } from '#kit/unavailable';
+import { isOutputInsideLine, keepOutputPrivate, printData, syncOutput } from '#operations/data-output';
 
 import type { ChangeSink } from './follow';
 import type { ChangeLines } from './key-lines';
@@ -11,9 +12,27 @@ export interface PrinterOptions {
   readonly showsResolved: boolean;
 }
 
-/** Prints changes, one per line. The position is saved only after the output has been flushed. */
+/**
+ * Prints changes, one per line. A position is saved only after the changes before it were written, and synced if they
+ * go to a file. The sink throws `OutputLost` if that fails.
+ */
 export function printer({ lines, file, showsResolved }: PrinterOptions): ChangeSink {
+  keepOutputPrivate();
   let last = -1n;
+  let isSynced = true;
+  // The first change must not continue a line that an earlier feed has left unfinished.
+  let lineEnd = isOutputInsideLine() ? '\n' : '';
+  const write = async (text: string): Promise<void> => {
+    await printData(lineEnd + text);
+    lineEnd = '';
+    isSynced = false;
+  };
+  const save = (position: bigint): void => {
+    if (file === undefined) return;
+    if (!isSynced) syncOutput();
+    isSynced = true;
+    file.write(position);
+  };
   return async ({ transactions, resolved }) => {
     try {
       await lines.refresh();
@@ -29,12 +48,8 @@ export function printer({ lines, file, showsResolved }: PrinterOptions): ChangeS
     if (resolved <= last) return undefined;
     await lines.checkComplete(resolved);
     if (showsResolved) await write(`${JSON.stringify({ resolved: resolved.toString() })}\n`);
-    file?.write(resolved);
+    save(resolved);
     last = resolved;
     return undefined;
   };
-}
-
-function write(text: string): Promise<void> {
-  return new Promise((resolve) => process.stdout.write(text, () => resolve()));
 }

@@ -3,6 +3,7 @@
  * library, so the commands do what a program does after `connect()`.
  */
 import type { ByteNotation } from '#operations/byte-notation';
+import { CHUNK_CHARACTERS } from '#operations/data-output';
 import type { KeyValue } from '#kit/engine';
 import type { ScanOptions } from '#server/connect/data';
 import type { RawOperations } from '#server/connect/raw-data';
@@ -72,4 +73,21 @@ export const DATA_OPERATIONS: Readonly<Record<keyof RawOperations, DataOperation
 
 export function formatRow({ key, value }: KeyValue, notation: ByteNotation): string {
   return `${notation.showInRow(key)}\t${notation.showInRow(value)}\n`;
+}
+
+/** Formats entries in chunks of whole rows. If the scan fails, it first yields the rows before the failure. */
+export async function* formatRows(entries: AsyncIterable<KeyValue>, notation: ByteNotation): AsyncGenerator<string> {
+  let rows = '';
+  try {
+    for await (const entry of entries) {
+      rows += formatRow(entry, notation);
+      if (rows.length < CHUNK_CHARACTERS) continue;
+      yield rows;
+      rows = '';
+    }
+  } catch (error) {
+    yield rows;
+    throw error;
+  }
+  yield rows;
 }

@@ -1,4 +1,4 @@
-import { createReadStream, existsSync, fstatSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 
 import { showCount, showProgress } from '#cli/progress/progress';
@@ -11,7 +11,7 @@ import { KeySpace } from '#cluster/keys/key-space';
 import { Transaction } from '#server/connect/data';
 import { RawData } from '#server/connect/raw-data';
 import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
-import { isOutputUseful, outputWritten } from '#server/store-process/process-output';
+import { CHUNK_CHARACTERS, keepOutputPrivate, printData, syncOutput } from '#operations/data-output';
 import { PRIVATE_FILE_MODE, restrictToOwner } from '#server/system/private-files';
 import { SCHEMA_KEY } from '#sql/catalogue/schema';
 import { belongsToTable } from '#sql/catalogue/table-import';
@@ -42,15 +42,12 @@ export interface ExportOptions {
   readonly hex?: boolean;
 }
 
-/** Output is buffered until it has about this many characters. */
-const WRITE_CHARACTERS = 64 * 1024;
-
 /**
  * Exports all data of a cluster: first those of SQL and of transactions as of one timestamp, then the raw data.
  *
  * @returns the number of entries
  * @throws UsageError if the file exists, and is not an unfinished export of this cluster with the same options;
- *   Unavailable
+ *   Unavailable; OutputLost
  */
 export async function exportData(
   cluster: ClusterClient,
@@ -79,7 +76,6 @@ export async function exportData(
       output.add(entryLine(header, ++entries, entry));
       showCount('Exporting', entries, 'entries');
       if (output.isFull) await output.write();
-      if (!output.isUseful) return entries;
     }
     output.add(`${JSON.stringify({ entries })}\n`);
     await output.write();
@@ -104,7 +100,7 @@ async function identityOf(cluster: ClusterClient, times: CallTimes): Promise<str
  */
 async function openPrivately(file: string | undefined): Promise<FileHandle | undefined> {
   if (file === undefined) {
-    if (fstatSync(process.stdout.fd).isFile()) restrictToOwner(process.stdout.fd);
+    keepOutputPrivate();
     return undefined;
   }
   if (existsSync(file) && statSync(file).isFile() && !restrictToOwner(file))
@@ -228,25 +224,20 @@ class Output {
   }
 
   get isFull(): boolean {
-    return this.characters >= WRITE_CHARACTERS;
-  }
-
-  get isUseful(): boolean {
-    return this.file !== undefined || isOutputUseful();
+    return this.characters >= CHUNK_CHARACTERS;
   }
 
   async write(): Promise<void> {
     const text = this.lines.join('');
     [this.lines, this.characters] = [[], 0];
-    if (this.file !== undefined) return this.file.appendFile(text);
-    process.stdout.write(text);
-    await outputWritten();
+    await (this.file === undefined ? printData(text) : this.file.appendFile(text));
   }
 
   /** Flushes the buffer, also after an error, so that the next export can resume from there. */
   async close(): Promise<void> {
     if (this.lines.length > 0) await this.write();
-    await this.file?.sync();
-    await this.file?.close();
+    if (this.file === undefined) return syncOutput();
+    await this.file.sync();
+    await this.file.close();
   }
 }

@@ -4,7 +4,8 @@ export interface KvFlags {
   readonly ca?: string;
   readonly tokenFile?: string;
   readonly cf: string;
-  readonly limit: number;
+  /** The maximum number of entries of a scan. Default: all. */
+  readonly limit?: number;
   readonly prefix?: string;
   /** The number of lines that an import skips. */
   readonly skip: number;

@@ -15,7 +15,7 @@ import { Unavailable } from '#kit/unavailable';
 import { exportData } from './export';
 import type { KvFlags } from './flags';
 import { type ImportInput, importData } from './import';
-import { announced, complain, complainOfSilence } from './raw-operations';
+import { complain, complainOfSilence } from './raw-operations';
 import { Shell } from './shell';
 import { decodeStream } from './text-lines';
 import { runLines } from './txn';
@@ -38,7 +38,7 @@ export async function transaction(
     const client = cluster.transactions({ ...times, lockWaitMs: timeoutMs, usesOnePhaseCommit: true });
     if (words.length === 0 && process.stdin.isTTY) printError('Type one operation per line. Press Ctrl-D to end.');
     const lines = words.length > 0 ? words : (await text(decodeStream(process.stdin))).split(/\r?\n/);
-    process.stdout.write(await announced(runLines(client, lines, { limit, hex, timeoutMs }), 'the transaction to end'));
+    await runLines(client, lines, { limit, hex, timeoutMs });
     return EXIT.pass;
   });
 }

@@ -10,9 +10,13 @@ import { runRawCommand } from './raw-operations';
 async function run(name: keyof typeof DATA_OPERATIONS, words: string[], ...results: object[]) {
   const printed = { stdout: '', stderr: '' };
   for (const stream of ['stdout', 'stderr'] as const)
-    jest.spyOn(process[stream], 'write').mockImplementation((text) => Boolean((printed[stream] += String(text))));
+    jest.spyOn(process[stream], 'write').mockImplementation((text, written: unknown) => {
+      printed[stream] += String(text);
+      if (typeof written === 'function') written();
+      return true;
+    });
   const cluster = { keys: () => ({ [name]: async () => results.shift() }) } as unknown as ClusterClient;
-  const flags = { directory: '', cf: 'default', limit: 2 * PAGE_ENTRIES, skip: 0 };
+  const flags = { directory: '', cf: 'default', skip: 0 };
   const code = await runRawCommand(cluster, { name, operation: DATA_OPERATIONS[name], words }, flags, {});
   return { code, ...printed };
 }

@@ -5,17 +5,16 @@ import type { CallTimes, ClusterClient } from '#server/connect/cluster-client';
 import type { ClusterPlace } from '#server/connect/find-cluster';
 import { RawData } from '#server/connect/raw-data';
 import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
-import { isOutputUseful, outputWritten } from '#server/store-process/process-output';
 import { ByteNotation } from '#operations/byte-notation';
 import { clientHint, SEE_STATUS } from '#operations/cluster/code-hints';
+import { printData } from '#operations/data-output';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { printError } from '#cli/print';
 import { waitFor } from '#cli/progress/waits';
 import { concatBytes } from '#kit/bytes';
-import type { KeyValue } from '#kit/engine';
 import { Unavailable } from '#kit/unavailable';
 
-import { type DataOperation, type OperationResult, formatRow } from './data-operations';
+import { type DataOperation, type OperationResult, formatRows } from './data-operations';
 import type { KvFlags } from './flags';
 
 export interface RawCommand {
@@ -77,36 +76,16 @@ async function printResult(
   notation: ByteNotation,
 ): Promise<ExitCode> {
   if (result.kind === 'written') process.stdout.write('OK\n');
-  else if (result.kind === 'entries') await printEntries(result.entries[Symbol.asyncIterator](), notation);
-  else if (result.value !== undefined) process.stdout.write(`${notation.show(result.value)}\n`);
+  else if (result.kind === 'entries')
+    for await (const rows of eachAnnounced(formatRows(result.entries, notation))) await printData(rows);
+  else if (result.value !== undefined) await printData(`${notation.show(result.value)}\n`);
   else return complain(`Key ${JSON.stringify(key)} does not exist.`);
   return EXIT.pass;
 }
 
-/** Prints no faster than the output is read, so a long scan needs little memory. */
-async function printEntries(entries: AsyncIterator<KeyValue>, notation: ByteNotation): Promise<void> {
-  while (isOutputUseful() && (await announced(printChunk(entries, notation)))) await outputWritten();
-}
-
-/** Rows are collected until they have this many characters, because a write for each row would be slow. */
-const CHUNK_LENGTH = 64 * 1024;
-
-/**
- * Prints the next rows. If the scan fails, it prints the rows before the failure.
- * @returns whether more entries may follow
- */
-async function printChunk(entries: AsyncIterator<KeyValue>, notation: ByteNotation): Promise<boolean> {
-  let rows = '';
-  try {
-    while (rows.length < CHUNK_LENGTH) {
-      const next = await entries.next();
-      if (next.done === true) return false;
-      rows += formatRow(next.value, notation);
-    }
-    return true;
-  } finally {
-    process.stdout.write(rows);
-  }
+/** Announces the wait for each chunk of an output. The time in which its reader is busy does not count. */
+export function eachAnnounced(chunks: AsyncIterator<string>): AsyncIterable<string> {
+  return { [Symbol.asyncIterator]: () => ({ next: () => announced(chunks.next()) }) };
 }
 
 /** Says that the command waits, if `--timeout` is long. The request gives up by itself. */

@@ -6,7 +6,9 @@ import { ByteNotation } from '#operations/byte-notation';
 import { clientHint, isSilence } from '#operations/cluster/code-hints';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
-import { outputWritten } from '#server/store-process/process-output';
+import { keepOutputPrivate, printData } from '#operations/data-output';
+import { OutputLost, outputWritten } from '#server/store-process/process-output';
+import { PRIVATE_FILE_MODE, restrictToOwner } from '#server/system/private-files';
 import type { ClientTransaction } from '#cluster/client/transactions/client-transaction';
 import type { TransactionClient } from '#cluster/client/transactions/transaction-client';
 import { NoTransactions } from '#cluster/client/transactions/transaction-errors';
@@ -16,7 +18,7 @@ import type { ClusterClient } from '#server/connect/cluster-client';
 
 import { DATA_OPERATIONS } from './data-operations';
 import { LineReader } from './line-reader';
-import { announced } from './raw-operations';
+import { eachAnnounced } from './raw-operations';
 import { type StatementOptions, parseStatement, statementUsage } from './statement';
 import { decodeStream } from './text-lines';
 
@@ -55,6 +57,7 @@ export class Shell {
 
   /** Runs until the end of the input. Returns `failed` if the input is a pipe and an operation has failed. */
   async run(): Promise<ExitCode> {
+    keepOutputPrivate();
     const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
     const reader = new LineReader({
       input: isTerminal ? process.stdin : Readable.from(decodeStream(process.stdin)),
@@ -63,7 +66,7 @@ export class Shell {
       historyChanged: (history) => this.writeHistory(history),
       prompt: () => (this.open === undefined ? 'typekv> ' : 'typekv (transaction)> '),
       complete: (line) => this.complete(line),
-      run: (line) => (isTerminal ? announced(this.runLine(line.trim())) : this.runLine(line.trim())),
+      run: (line) => this.runLine(line.trim(), isTerminal),
     });
     if (isTerminal)
       print(
@@ -79,25 +82,41 @@ export class Shell {
     return this.hasFailed && !isTerminal ? EXIT.failed : EXIT.pass;
   }
 
-  private async runLine(line: string): Promise<() => Promise<void>> {
-    const output = await this.answer(line).catch((error: Error) => error);
+  /**
+   * Runs a line. A long output is printed meanwhile, so that it needs little memory, and Ctrl-C can interrupt it.
+   * @returns a function that prints the rest
+   * @throws OutputLost, which ends the shell
+   */
+  private async runLine(line: string, isTerminal: boolean): Promise<() => Promise<void>> {
+    let rest = '';
+    let failure: Error | undefined;
+    try {
+      for await (const chunk of isTerminal ? eachAnnounced(this.answer(line)) : this.answer(line)) {
+        await printData(rest);
+        rest = chunk;
+      }
+    } catch (error) {
+      if (error instanceof OutputLost) throw error;
+      failure = error as Error;
+    }
     return async () => {
-      if (typeof output === 'string') process.stdout.write(output);
-      else printError([output.message, ...(isSilence(output) ? clientHint(this.options) : [])].join('\n'));
-      this.hasFailed ||= typeof output !== 'string';
+      await printData(rest);
+      if (failure === undefined) return;
+      this.hasFailed = true;
+      printError([failure.message, ...(isSilence(failure) ? clientHint(this.options) : [])].join('\n'));
       await outputWritten();
     };
   }
 
-  private async answer(line: string): Promise<string> {
-    if (line === '' || line.startsWith('#')) return '';
-    if (line === 'help') return `${HELP}\n`;
+  private async *answer(line: string): AsyncGenerator<string> {
+    if (line === '' || line.startsWith('#')) return;
+    if (line === 'help') return yield `${HELP}\n`;
     if (line === 'begin') return this.begin();
-    if (line === 'commit' || line === 'rollback') return this.end(line);
+    if (line === 'commit' || line === 'rollback') return yield await this.end(line);
     const isRaw = /^raw\s/.test(line);
     const statement = parseStatement(isRaw ? line.slice(4) : line, this.options);
-    const output = await statement.run(isRaw ? this.database.raw : this.data);
-    return output === '' && statement.isWrite && (isRaw || this.open === undefined) ? 'OK\n' : output;
+    yield* statement.run(isRaw ? this.database.raw : this.data);
+    if (statement.isWrite && (isRaw || this.open === undefined)) yield 'OK\n';
   }
 
   private get data(): Data {
@@ -105,11 +124,10 @@ export class Shell {
     return this.transactions === undefined ? this.database.raw : this.database;
   }
 
-  private async begin(): Promise<string> {
+  private async begin(): Promise<void> {
     if (this.transactions === undefined) throw new NoTransactions();
     if (this.open !== undefined) throw new Error('A transaction is open. End it with commit or rollback.');
     this.open = await this.transactions.begin();
-    return '';
   }
 
   /** Commits or rolls back. A conflict is not retried, because the writes may depend on what the user has read. */
@@ -161,7 +179,8 @@ export class Shell {
 
   private writeHistory(history: readonly string[]): void {
     try {
-      writeFileSync(this.historyFile, `${history.join('\n')}\n`, { mode: 0o600 });
+      if (restrictToOwner(this.historyFile))
+        writeFileSync(this.historyFile, `${history.join('\n')}\n`, { mode: PRIVATE_FILE_MODE });
     } catch {
       // Ignore the error, for example of a read-only directory: the shell also works without a history.
     }

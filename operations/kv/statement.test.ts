@@ -1,3 +1,5 @@
+import { text } from 'node:stream/consumers';
+
 import { bytesOf } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import type { Bytes, Data, ScanOptions } from '#server/connect/data';
@@ -38,7 +40,7 @@ test.each([
   ['scan --prefix user/', ['scan', { prefix: bytesOf('user/'), limit: 7 }], 'a\t0xff\n'],
 ])('%s', async (line, call, output) => {
   const data = new Recorded();
-  expect(await parseStatement(line, { limit: 7 }).run(data)).toBe(output);
+  expect(await text(parseStatement(line, { limit: 7 }).run(data))).toBe(output);
   expect(data.calls).toEqual([call]);
 });
 
@@ -63,7 +65,7 @@ test.each([
   ['scan --prefix 61', ['scan', { prefix: bytesOf('a'), limit: 7 }], '0x61\t0xff\n'],
 ])('with --hex, all keys and values of %s are hexadecimal', async (line, call, output) => {
   const data = new Recorded();
-  expect(await parseStatement(line, { limit: 7, hex: true }).run(data)).toBe(output);
+  expect(await text(parseStatement(line, { limit: 7, hex: true }).run(data))).toBe(output);
   expect(data.calls).toEqual([call]);
 });
 
@@ -72,7 +74,7 @@ test('with --hex, a text is refused', () =>
 
 test('an operation that only raw data have is refused in a transaction', async () => {
   const withoutDelete = { get: () => Promise.resolve(undefined) } as unknown as Data;
-  await expect(parseStatement('delete a', { limit: 7 }).run(withoutDelete)).rejects.toThrow('only on raw data');
+  await expect(text(parseStatement('delete a', {}).run(withoutDelete))).rejects.toThrow('only on raw data');
 });
 
 test('a quoted value may have many megabytes', () => {

@@ -5,18 +5,18 @@ import type { RawOperations } from '#server/connect/raw-data';
 import { UsageError } from '#grader/usage-error';
 import { bytesOf } from '#kit/bytes';
 
-import { DATA_OPERATIONS, type DataOperation, type OperationResult, formatRow } from './data-operations';
+import { DATA_OPERATIONS, type DataOperation, type OperationResult, formatRow, formatRows } from './data-operations';
 
 /** An operation on data, as a person types it in a transaction: `put greeting "hello world"`. */
 export interface Statement {
   readonly isWrite: boolean;
-  /** @returns the output: lines, or nothing */
-  run(data: Data): Promise<string>;
+  /** Runs the operation while its output is read. The output comes in chunks of whole lines; a write has none. */
+  run(data: Data): AsyncGenerator<string>;
 }
 
 export interface StatementOptions {
-  /** The default limit of a scan. */
-  readonly limit: number;
+  /** The default limit of a scan. Default: all entries. */
+  readonly limit?: number | undefined;
   /** Keys and values are hexadecimal, in the input and in the output. */
   readonly hex?: boolean | undefined;
 }
@@ -40,9 +40,9 @@ export function parseStatement(line: string, { limit, hex = false }: StatementOp
   const bytes = words.map((word) => bytesIn(word, hex));
   return {
     isWrite: operation.isWrite === true,
-    async run(data) {
+    async *run(data) {
       if (!hasOperation(data, name)) throw new UsageError(`${name} works only on raw data, not in a transaction.`);
-      return formatResult(await operation.run(data, bytes, options), new ByteNotation(hex));
+      yield* formatResult(await operation.run(data, bytes, options), new ByteNotation(hex));
     },
   };
 }
@@ -52,15 +52,11 @@ function hasOperation(data: Data, name: string): data is RawOperations {
   return name in data;
 }
 
-async function formatResult(result: OperationResult, notation: ByteNotation): Promise<string> {
-  if (result.kind === 'written') return '';
-  if (result.kind === 'value') {
-    const { key, value } = result;
-    return value === undefined ? `${notation.showInRow(key)} does not exist\n` : formatRow({ key, value }, notation);
-  }
-  const rows: string[] = [];
-  for await (const entry of result.entries) rows.push(formatRow(entry, notation));
-  return rows.join('');
+async function* formatResult(result: OperationResult, notation: ByteNotation): AsyncGenerator<string> {
+  if (result.kind === 'written') return;
+  if (result.kind === 'entries') return yield* formatRows(result.entries, notation);
+  const { key, value } = result;
+  yield value === undefined ? `${notation.showInRow(key)} does not exist\n` : formatRow({ key, value }, notation);
 }
 
 /** Splits a line into words. A word is text between spaces, or a JSON string. */
@@ -99,7 +95,7 @@ function bytesIn(word: string, hex: boolean): Uint8Array {
 function takeOptions(
   all: readonly string[],
   usage: string,
-  defaultLimit: number,
+  defaultLimit: number | undefined,
   hex: boolean,
 ): { words: string[]; options: ScanOptions } {
   const words = [...all];

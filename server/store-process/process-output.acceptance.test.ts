@@ -20,7 +20,7 @@ const PROGRAM = `
   setImmediate(() => {
     process.stdout.write('x'.repeat(${BYTES} / 2));
     outputWritten().then((error) => {
-      if (error !== undefined) process.stderr.write(error.code);
+      if (error !== undefined) process.stderr.write(error.cause.code);
       process.exit(error === undefined ? 0 : 7);
     });
   });
@@ -39,7 +39,7 @@ function run(command: string): readonly unknown[] {
 
 test.each([
   ['a slow reader gets every byte', 'program | (sleep 0.3; wc -c)', [0, String(BYTES), '']],
-  ['a reader that ends early is no error', 'program | head -c 3', [0, 'xxx', '']],
+  ['a reader that ends early is an error', 'program | head -c 3', [7, 'xxx', 'EPIPE']],
   ['a file gets every byte', 'program > "$file"; wc -c < "$file"', [0, String(BYTES), '']],
   ['a disk that is full is an error', 'program > /dev/full', [7, '', 'ENOSPC']],
   ['a disk with room for a part of the output is an error', '(ulimit -f 16; program > "$file")', [7, '', 'EFBIG']],

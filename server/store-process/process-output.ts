@@ -1,4 +1,4 @@
-import { fstatSync, writeSync } from 'node:fs';
+import { fstatSync, ftruncateSync, writeSync } from 'node:fs';
 import { Writable } from 'node:stream';
 
 /**
@@ -7,20 +7,34 @@ import { Writable } from 'node:stream';
  */
 const READER_IS_GONE: readonly (string | undefined)[] = ['EPIPE', 'EOF', 'ECONNRESET'];
 
-let problem: NodeJS.ErrnoException | undefined;
-let isUseful = true;
+export const NEWLINE = 0x0a;
+
+/** Some output could not be written, for example because the disk is full. */
+export class OutputLost extends Error {
+  override readonly name = 'OutputLost';
+  /** Whether the reader of a pipe has ended, as `head` does. */
+  readonly isReaderGone: boolean;
+
+  constructor(override readonly cause: NodeJS.ErrnoException) {
+    super(cause.message);
+    this.isReaderGone = READER_IS_GONE.includes(cause.code);
+  }
+}
+
+let loss: OutputLost | undefined;
 
 /**
  * Tracks write errors on stdout and stderr, so that `outputWritten` can report lost output. Call it before the first
- * output. If a reader closes the pipe, as `head` does, the rest of the output is dropped, and the process continues.
+ * output. After an error, the rest of that stream's output is dropped, and the process continues.
  */
 export function guardOutput(): void {
   for (const [name, descriptor] of [['stdout', 1] as const, ['stderr', 2] as const]) {
     if (isFile(descriptor))
       Object.defineProperty(process, name, { value: new FileOutput(descriptor), configurable: true, enumerable: true });
     process[name].on('error', (error: NodeJS.ErrnoException) => {
-      if (!READER_IS_GONE.includes(error.code)) problem ??= error;
-      if (name === 'stdout') isUseful = false;
+      const lost = new OutputLost(error);
+      // Messages are no results, so their reader may leave.
+      if (name === 'stdout' || !lost.isReaderGone) loss ??= lost;
     });
   }
 }
@@ -29,21 +43,18 @@ export function guardOutput(): void {
  * Completes when all output has left this process. Wait for it before `process.exit`, which discards what a pipe has
  * not taken yet.
  *
- * @returns why some output could not be written, for example because the disk is full
+ * @returns why some output could not be written
  */
-export async function outputWritten(): Promise<NodeJS.ErrnoException | undefined> {
-  await Promise.all(
-    [process.stdout, process.stderr].map((stream) => new Promise((resolve) => stream.write('', resolve))),
-  );
-  return problem;
+export async function outputWritten(): Promise<OutputLost | undefined> {
+  // Even an empty write fails if the reader of a socket has left, although that reader may have got everything.
+  const busy = [process.stdout, process.stderr].filter(({ writableLength }) => writableLength > 0);
+  await Promise.all(busy.map((stream) => new Promise((resolve) => stream.write('', resolve))));
+  // A stream emits its error in a later tick.
+  await new Promise((resolve) => setImmediate(resolve));
+  return loss;
 }
 
-/** Whether stdout can still be written. If not, a command that only prints can exit. */
-export function isOutputUseful(): boolean {
-  return isUseful;
-}
-
-function isFile(descriptor: number): boolean {
+export function isFile(descriptor: number): boolean {
   try {
     return fstatSync(descriptor).isFile();
   } catch {
@@ -61,11 +72,26 @@ class FileOutput extends Writable {
   }
 
   override _write(chunk: Buffer, _: BufferEncoding, done: (error?: Error) => void): void {
+    let [sizeBefore, written] = [0, 0];
     try {
-      for (let written = 0; written < chunk.length;) written += writeSync(this.fd, chunk, written);
-      done();
+      sizeBefore = fstatSync(this.fd).size;
+      while (written < chunk.length) written += writeSync(this.fd, chunk, written);
     } catch (error) {
-      done(error as Error);
+      this.removeCutLine(sizeBefore, chunk.subarray(0, written));
+      return done(error as Error);
+    }
+    done();
+  }
+
+  /** A cut line could pass for a whole one, and it would spoil the first line that the next command appends. */
+  private removeCutLine(sizeBefore: number, written: Buffer): void {
+    const wholeBytes = written.lastIndexOf(NEWLINE) + 1;
+    try {
+      // With another size, the end of the file belongs to somebody else.
+      if (wholeBytes < written.length && fstatSync(this.fd).size === sizeBefore + written.length)
+        ftruncateSync(this.fd, sizeBefore + wholeBytes);
+    } catch {
+      // The error of the write is the one to report.
     }
   }
 }

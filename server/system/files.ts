@@ -151,6 +151,8 @@ interface DurableOptions {
  */
 export function writeDurably(file: string, content: string | Uint8Array, options: DurableOptions = {}): void {
   const { temporary = `${file}.new`, mode } = options;
+  // A leftover of a crash would keep its own permissions.
+  if (mode !== undefined) removeIfExists(temporary);
   writeFileSync(temporary, content, { mode, flush: true });
   replaceFile(temporary, file);
   syncFolder(dirname(file));

@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync, renameSync, writeSync } from 'node:fs';
+import { PRIVATE_FILE_MODE, restrictToOwner } from '#server/system/private-files';
 import { visibleText, visibleTexts } from '#kit/visible-text';
 
 /** The levels, the most important first. */
@@ -61,13 +62,14 @@ export class StoreLog implements Log {
     const { file } = this.options;
     if (this.descriptor !== undefined) closeSync(this.descriptor);
     // The log contains users' keys, so only the owner may read it.
-    this.descriptor = openSync(file, 'a', 0o600);
+    this.descriptor = openSync(file, 'a', PRIVATE_FILE_MODE);
+    restrictToOwner(this.descriptor);
     this.bytes = fstatSync(this.descriptor).size;
     if (this.bytes === 0 || this.bytes + next <= this.bytesMax) return;
     closeSync(this.descriptor);
     this.descriptor = undefined;
     renameSync(file, `${file}.1`);
-    this.descriptor = openSync(file, 'a', 0o600);
+    this.descriptor = openSync(file, 'a', PRIVATE_FILE_MODE);
     this.bytes = 0;
   }
 }
