@@ -34,6 +34,7 @@ function stalled(feed: Feed): Pending {
 
 /**
  * Gives the changes of a feed to `take`, until it ends or the process is told to stop.
+ * @returns `interrupted` if a feed with an end was stopped before it, because its output is not whole
  * @throws GaveUp if a feed with an end makes no progress. An endless feed outlasts every outage
  */
 export async function follow(feed: Feed, take: ChangeSink): Promise<ExitCode> {
@@ -48,13 +49,15 @@ export async function follow(feed: Feed, take: ChangeSink): Promise<ExitCode> {
   const progress = new Progress(feed);
   showInTerminal('Reading the changes up to now');
   let refused: ResolvedChanges | undefined;
+  let isAtEnd = false;
   while (!isStopped) {
     const found: ResolvedChanges | undefined = refused ?? (await nextOf(feed));
     const pending: Pending | void = found === undefined ? stalled(feed) : await take(found);
     refused = pending === undefined ? undefined : found;
     const isBehind = pending === undefined && progress.isCatchingUp(found!);
+    isAtEnd = pending === undefined && feed.until !== undefined && found!.resolved >= feed.until;
+    if (isAtEnd) break;
     if (pending !== undefined) progress.waits(pending);
-    else if (feed.until !== undefined && found!.resolved >= feed.until) break;
     else progress.reached(found!.resolved);
     // A feed that has caught up is silent as long as nothing changes.
     if (pending === undefined && found!.resolved >= feed.present && !isStopped) hideProgress();
@@ -64,7 +67,7 @@ export async function follow(feed: Feed, take: ChangeSink): Promise<ExitCode> {
     });
   }
   process.off('SIGINT', stop).off('SIGTERM', stop);
-  return EXIT.pass;
+  return isAtEnd || feed.until === undefined ? EXIT.pass : EXIT.interrupted;
 }
 
 /** The next changes of the feed, or `undefined` if the cluster is unavailable. */

@@ -30,7 +30,11 @@ export function define(command: Command): Action {
     )
     .addOption(new Option('--token-file <file>', 'a file with the token of the cluster').env('TYPEKV_TOKEN_FILE'))
     .option('--cf <name>', 'the column family: default, lock or write', 'default')
-    .option('--limit <n>', 'maximum number of entries that a scan prints, in txn and shell too (default: all)', positiveInteger)
+    .option(
+      '--limit <n>',
+      'maximum number of entries that a scan prints, in txn and shell too (default: all)',
+      positiveInteger,
+    )
     .option('--prefix <key>', 'scan, export: only keys that begin with this text. Such an export has no SQL tables')
     .option(
       '--skip <n>',
