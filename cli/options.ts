@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 
+import { BYTE_UNITS } from '#server/system/byte-size';
 import { EDITION } from '#grader/catalogue/course';
 import { hasReferenceOf, thisEdition, thisKind } from '#grader/edition';
 import { IS_INSTALLED } from '#grader/root';
@@ -167,21 +168,13 @@ export function port(text: string): number {
   return value;
 }
 
-const UNITS: Readonly<Record<string, number>> = { '': 1, KiB: 1024, MiB: 1024 ** 2, GiB: 1024 ** 3 };
-
 /** Reads a number of bytes, at least 1: `500`, `500KiB`, `64MiB`, `1GiB`. */
 export function byteSize(text: string): number {
   const [, digits, unit = ''] = /^(\d+) ?(KiB|MiB|GiB)?$/.exec(text) ?? [];
-  const value = Number(digits) * UNITS[unit]!;
+  const value = Number(digits) * BYTE_UNITS[unit]!;
   if (!Number.isSafeInteger(value) || value === 0)
     throw new InvalidArgumentError('Expected a number of bytes, such as 500KiB or 64MiB.');
   return value;
-}
-
-/** The inverse of `byteSize`, with the largest unit that needs no rounding. */
-export function printByteSize(bytes: number): string {
-  const [unit, size] = Object.entries(UNITS).findLast(([, unitBytes]) => bytes % unitBytes === 0)!;
-  return `${bytes / size}${unit}`;
 }
 
 export function fileOption(): Option {

@@ -1,10 +1,15 @@
 /**
  * Checks the invariants of Raft's indexes and terms after each ready. A real cluster has no checkers, and a store that
  * stops does less harm than one that continues with a wrong log. Each check takes constant time.
+ *
+ * It also stops a store whose disk has gone back in time, if a leader's heartbeat proves that.
  */
+import { GROUP_REGION_ID } from '#cluster/scheduler-group/group-region';
 import type { StorePolicies } from '#cluster/store/policies';
 import { AssertionError } from '#kit/assert';
 import type { RaftState } from '#kit/raft/state';
+import { MessageType } from '#kit/wire/raft';
+import type { RaftMessage } from '#kit/wire/raft-server';
 
 import { override } from './override';
 
@@ -19,11 +24,20 @@ export interface RaftPosition {
   readonly lastTerm: number;
 }
 
+/** A store lacks log entries that it has acknowledged. */
+export class EntriesLost extends Error {
+  override readonly name = 'EntriesLost';
+}
+
 export function withAssertions(inner: StorePolicies): StorePolicies {
   return override(inner, {
     driver(peer, driver) {
       let before: RaftPosition | undefined;
       return {
+        receive(envelope) {
+          checkHeartbeat(envelope, peer.inspect());
+          driver.receive(envelope);
+        },
         processed() {
           const now = positionOf(peer.inspect());
           assertInvariants(peer.regionId, before ?? now, now);
@@ -33,6 +47,22 @@ export function withAssertions(inner: StorePolicies): StorePolicies {
       };
     },
   });
+}
+
+/**
+ * A leader limits the commit index of a heartbeat to the entries that the follower has acknowledged. The follower has
+ * synced them before, and no leader overwrites a committed entry. So even a late heartbeat of an earlier term never
+ * commits beyond the follower's log, unless its disk has lost entries.
+ * @throws EntriesLost
+ */
+export function checkHeartbeat({ message, regionId, fromPeer }: RaftMessage, { log }: Pick<RaftState, 'log'>): void {
+  const lastIndex = log.snapshotIndex + log.entries.length;
+  if (message?.msgType !== MessageType.MsgHeartbeat || message.commit <= lastIndex) return;
+  const group = regionId === GROUP_REGION_ID ? 'the scheduler' : `region ${regionId}`;
+  throw new EntriesLost(
+    `its data are an older copy: it has acknowledged entry ${message.commit} of ${group} to store ` +
+      `${fromPeer?.storeId}, but its log ends at entry ${lastIndex}`,
+  );
 }
 
 function positionOf({ term, vote, log }: Readonly<RaftState>): RaftPosition {

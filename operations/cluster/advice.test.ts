@@ -64,11 +64,11 @@ test('a cluster without lab3 is not advised to replace a store, because it would
   expect(advice({}, 1, down('missing'))).toMatch(/^(?![^]*replace-store)[^]*kv export/);
 });
 
-test('a machine whose store was removed frees its port before it joins again, and keeps its settings', () => {
-  const scheduler = { founders: [1], initialized: new Set([3]), replicas: 3, regionMaxBytes: 20_480 };
+test('a machine whose store was removed frees its port before it joins again', () => {
+  const scheduler = { founders: [1], initialized: new Set([3]), replicas: 3 };
   const record: Partial<ClusterFile> = { addresses: new Map([[3, 'a:3']]), scheduler };
   expect(advice(record, 1, { state: 'tombstone' }).match(/(?<=npx typekv cluster ).*/g)).toEqual([
     'stop --directory data',
-    'join a:1 --detach --listen a:3 --region-size 20KiB --directory data-new',
+    'join a:1 --detach --listen a:3 --directory data-new',
   ]);
 });

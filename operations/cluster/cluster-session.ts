@@ -93,6 +93,7 @@ export class ClusterSession {
       leads: (storeId: number, term: number, region: PeerInspection) => this.leads(storeId, term, region),
       output: (storeId: number, line: string) => printUnwrapped(`store ${storeId} | ${line}`),
       waits: print,
+      adopted: (options: readonly string[]) => print(`Taken from the running stores: ${options.join(' ')}`),
       notStarted: (error: StoreUnusable | StartFailed) => this.ended.notStarted(error),
       ended: (storeId: number, how: StoreEnd) => void this.storeEnded(storeId, how),
     };

@@ -1,5 +1,4 @@
 /** Puts a diagnosis into words. It decides nothing: see `server/supervisor/diagnosis.ts`. */
-import { printByteSize } from '#cli/options';
 import { shellCommand } from '#grader/shell-command';
 import type { ClusterFile } from '#server/directory/cluster-record';
 import type { StoreStatus } from '#server/supervisor/cluster-status';
@@ -133,14 +132,8 @@ function describeJoin(at: string, isHere: boolean, { directory, record, code }: 
     ...(code?.options ?? []),
     ...engine,
     ...options,
-    ...settingsToRepeat(record),
   ]);
   return `To join again from a new directory, run${code ? '' : ', with your --solution'}: ${command}`;
-}
-
-/** The options for the settings that a new directory does not learn from the cluster when it joins. */
-export function settingsToRepeat({ scheduler }: ClusterFile): string[] {
-  return scheduler?.regionMaxBytes === undefined ? [] : ['--region-size', printByteSize(scheduler.regionMaxBytes)];
 }
 
 function recoverCommand(copied: readonly number[], reader: Reader): string {

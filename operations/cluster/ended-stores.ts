@@ -14,6 +14,9 @@ import { codeHint } from './code-hints';
  */
 const RESTART_MS = 5_000;
 
+/** The errors whose message names the cause. */
+const CLEAR_ERRORS = ['TypeKVError', 'SolutionError', 'ForbiddenCall', 'EntriesLost'];
+
 export interface EndedStoresEnvironment {
   readonly cluster: LocalCluster;
   readonly solution: string;
@@ -99,7 +102,7 @@ export class EndedStores {
       printError(`store ${storeId}: ${failure.message}.${own}`);
       return EXIT.failed;
     }
-    const isClear = failure === undefined || ['TypeKVError', 'SolutionError', 'ForbiddenCall'].includes(failure.name);
+    const isClear = failure === undefined || CLEAR_ERRORS.includes(failure.name);
     printError(isClear ? message : message.replace(failure.message, failure.stack ?? failure.message));
     return EXIT.failed;
   }

@@ -12,19 +12,13 @@ import type { ClusterFile } from '#server/directory/cluster-record';
 import { hasControlFile } from '#server/directory/control-file';
 import { planRecovery, type RecoveryPlan } from '#server/supervisor/recovery/recover-cluster';
 import type { RecordedSource, Source } from '#server/supervisor/recovery/open-directories';
+import { printByteSize } from '#server/system/byte-size';
 import { workDone } from '#server/system/waiting';
 import { type RecoveredTables, recoverTables } from '#sql/catalogue/recover-tables';
 import { quotedName } from '#sql/introspection/quote';
 
 import type { ActionFlags } from './ask-cluster';
-import {
-  describeDiagnosis,
-  describeSteps,
-  nameStores,
-  type Reader,
-  settingsToRepeat,
-  SILENT_DISK,
-} from './describe-diagnosis';
+import { describeDiagnosis, describeSteps, nameStores, type Reader, SILENT_DISK } from './describe-diagnosis';
 
 export interface RecoverFlags extends ActionFlags, EngineFlags {
   /** Copies of the directories of other machines. */
@@ -75,11 +69,12 @@ export function needsCode(flags: RecoverFlags): boolean {
   return [flags.directory, ...(flags.with ?? [])].some((path) => engineOfCluster(path, flags).name !== 'level');
 }
 
-/** Each directory records only the settings of its own machine, so a lost one may have had others. */
+/** A directory records the settings of its last start, so a lost machine may have had newer ones. */
 function describeSettings(record: ClusterFile): string[] {
-  const options = ['--replicas', record.scheduler!.replicas, ...settingsToRepeat(record)];
+  const { replicas, regionMaxBytes } = record.scheduler!;
+  const size = regionMaxBytes === undefined ? '' : ` --region-size ${printByteSize(regionMaxBytes)}`;
   return [
-    `These settings were kept: ${options.join(' ')}`,
+    `These settings were kept: --replicas ${replicas}${size}`,
     'If you had another --replicas, --region-size or --raft, repeat it at the start.',
   ];
 }
@@ -104,11 +99,10 @@ function describeTables({ tables, isSchemaInDoubt }: RecoveredTables): string[] 
 function describeNextSteps(record: ClusterFile, hasOtherMachines: boolean): string[] {
   if (!hasOtherMachines) return ['Start the cluster, then add stores with npx typekv cluster add-store.'];
   const [address] = record.addresses.values();
-  const options = ['--detach', ...settingsToRepeat(record), '--directory', '.cluster-new'];
   return [
     'Start this machine with its usual command. Never start the old directories of the other machines again.',
     'To add another machine, run there, with its usual --solution, --listen and certificates: ' +
-      `npx typekv cluster join ${address} ${options.join(' ')}`,
+      `npx typekv cluster join ${address} --detach --directory .cluster-new`,
   ];
 }
 
@@ -153,11 +147,12 @@ function readerOf({ sources, status, running }: RecoveryPlan, flags: RecoverFlag
   };
 }
 
-function describeLosses({ unreadable, lost, incomplete }: RecoveryPlan): string[] {
+function describeLosses({ unreadable, oldCopies, lost, incomplete }: RecoveryPlan): string[] {
   const describe = ({ start = EMPTY_BYTES, end = EMPTY_BYTES }: KeyRange): string =>
     printRange({ startKey: start, endKey: end });
   return [
     ...[...unreadable].map(([id, reason]) => `store ${id} is lost: ${reason}`),
+    ...oldCopies.map((id) => `store ${id} has an older copy of its folder. It is read, but counts for no majority.`),
     ...lost.map((range) => `Lost, because no disk has a copy: ${describe(range)}`),
     ...incomplete.map(
       (range) => `The last writes may be missing, and transactions may be incomplete: ${describe(range)}`,

@@ -32,8 +32,18 @@ export function readClusterFile(directory: string): ClusterFile | undefined {
 
 /** @throws Error if the text does not have the format of `writeClusterFile` */
 function clusterIn(text: string): ClusterFile {
-  const { schema, identity, stores, basePortStore, initialized, scheduler, network, solution, ranOwnCode } =
-    (JSON.parse(text) as Partial<Record<string, unknown>> | null) ?? {};
+  const {
+    schema,
+    identity,
+    stores,
+    basePortStore,
+    initialized,
+    generations,
+    scheduler,
+    network,
+    solution,
+    ranOwnCode,
+  } = (JSON.parse(text) as Partial<Record<string, unknown>> | null) ?? {};
   const problem = typeof schema === 'number' ? formatProblem(schema) : undefined;
   if (problem !== undefined) throw new Error(problem);
   const found = network === undefined ? storesIn(stores) : networkIn(network);
@@ -48,6 +58,7 @@ function clusterIn(text: string): ClusterFile {
     ...(typeof basePortStore === 'number' && { basePortStore }),
     ...(identity !== undefined && { identity }),
     initialized: new Set(ids),
+    ...(generations !== undefined && { generations: generationsIn(generations) }),
     ...(typeof solution === 'string' && { solution }),
     ...(ranOwnCode === true && { ranOwnCode }),
     ...(scheduler !== undefined && { scheduler: schedulerIn(scheduler) }),
@@ -64,6 +75,12 @@ function storesIn(stores: unknown): Pick<ClusterFile, 'addresses' | 'removed'> {
     addresses.set(i + 1, address);
   });
   return { addresses, ...(removed.size > 0 && { removed }) };
+}
+
+function generationsIn(found: unknown): ReadonlyMap<string, number> {
+  if (typeof found !== 'object' || found === null || !isIds(Object.values(found)))
+    throw new Error('its generations of the folders are not numbers');
+  return new Map(Object.entries(found as Record<string, number>));
 }
 
 function schedulerIn(found: unknown): SchedulerRecord {
@@ -92,6 +109,7 @@ export function writeClusterFile(directory: string, cluster: ClusterFile): void 
     ...(network === undefined ? { stores: storeList(cluster) } : { stores: [], network: networkJson(cluster) }),
     basePortStore: cluster.basePortStore,
     initialized: sorted(initialized),
+    generations: cluster.generations && Object.fromEntries(cluster.generations),
     solution: cluster.solution,
     ranOwnCode: cluster.ranOwnCode,
     ...(scheduler && { scheduler: { ...scheduler, initialized: sorted(scheduler.initialized) } }),

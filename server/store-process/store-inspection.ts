@@ -38,7 +38,16 @@ export interface StoreInspection {
   readonly certificate?: CertificatePeriod | undefined;
   /** The stores that this store knows. Missing without a scheduler. */
   readonly stores?: readonly StoreRecord[];
+  /** Missing if the store has version 0.11.0 or earlier. */
+  readonly settings?: SharedSettings | undefined;
   readonly metrics: StoreMetrics;
+}
+
+/** The settings that must be equal on all machines of a cluster. One is missing if the store does not know it. */
+export interface SharedSettings {
+  readonly replicas?: number | undefined;
+  readonly regionMaxBytes?: number | undefined;
+  readonly raft?: 'basic' | 'production' | undefined;
 }
 
 /** A peer of the store, with its region as the peer knows it. */

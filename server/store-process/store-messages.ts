@@ -4,7 +4,7 @@ import type { SecurityFiles } from '#server/directory/security-files';
 import { isLocked } from '#server/leveldb/level-error';
 
 import type { LogOptions } from './log/store-log';
-import type { PeerInspection, StoreInspection } from './store-inspection';
+import type { PeerInspection, SharedSettings, StoreInspection } from './store-inspection';
 
 /** The options of a store's process: the first argument of its command line, as JSON. */
 export interface StoreProcessOptions {
@@ -32,6 +32,8 @@ export interface StoreProcessOptions {
   readonly regionMaxBytes?: number;
   /** The optional Raft features to use. Default: see `productionConfig`. */
   readonly raft?: RaftFeatures;
+  /** The settings that the store reports to machines that start or join. Default: none. */
+  readonly settings?: SharedSettings;
   /** Whether the store compacts its logs, which needs lab2c. Default true. */
   readonly compacts?: boolean;
   /**

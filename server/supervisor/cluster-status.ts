@@ -4,6 +4,7 @@ import type { EngineName } from '#server/leveldb/files/format-file';
 import type { JointVoters, StoreInspection, StoreLag } from '#server/store-process/store-inspection';
 
 import { certificateWarnings } from './certificate-warnings';
+import { settingWarnings } from './shared-settings';
 import { machineWarnings } from './machine-warnings';
 import {
   cutOffFollowers,
@@ -202,6 +203,7 @@ export function clusterStatus(directory: string, replicas: number, known: readon
     regions,
     warnings: [
       ...certificateWarnings(known, Date.now()),
+      ...settingWarnings(known),
       ...machineWarnings({ replicas, schedulerMembers, schedulerStalled, stores, regions }, here),
     ],
   };

@@ -1,4 +1,5 @@
 import { existsSync, readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
 
 import { ClusterError } from '#server/system/cluster-error';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
@@ -6,6 +7,7 @@ import type { ClusterFile, NetworkRecord, SchedulerRecord, StoreAddresses } from
 import type { StoreInspection } from '#server/store-process/store-inspection';
 import { nextPlace } from './listening-places';
 import { securityOf } from '#server/directory/network-record';
+import { OpenGeneration, recordedGeneration } from '#server/directory/folder-generation';
 import { identityOfDirectory } from '#server/directory/folder-identity';
 import { OtherStores } from './other-stores';
 import { type PlaceOptions, placeStores } from './place-stores';
@@ -19,6 +21,8 @@ export class DirectoryRecord {
   /** The stores of other machines. */
   readonly others: OtherStores;
   private network: NetworkRecord | undefined;
+  /** The generations of the folders of each running store. */
+  private readonly open = new Map<number, OpenGeneration[]>();
   /** The content that was written last. */
   file: ClusterFile = { addresses: new Map(), initialized: new Set() };
 
@@ -91,14 +95,47 @@ export class DirectoryRecord {
     }
   }
 
-  /** Records that the disks of a store are initialized. */
-  initialized(storeId: number): void {
+  /**
+   * Records that the disks of a store are initialized, and that it starts on them. From now on, earlier copies are old.
+   * @throws TypeKVError `DiskError`; ClusterError
+   */
+  started(storeId: number): void {
     const { initialized, scheduler } = this.file;
+    const folders: OpenGeneration[] = [];
+    this.open.set(storeId, folders);
+    for (const kind of scheduler ? ['store', 'scheduler'] : ['store'])
+      folders.push(new OpenGeneration(join(this.options.directory, `${kind}-${storeId}`), this.file));
     this.save({
-      ...this.file,
+      ...this.withGenerations(folders, 0),
       initialized: new Set([...initialized, storeId]),
       ...(scheduler && { scheduler: { ...scheduler, initialized: new Set([...scheduler.initialized, storeId]) } }),
     });
+  }
+
+  /**
+   * Records that the process of a store has ended, in whatever way. From now on, the copies that were made while it ran
+   * are old. It never throws: if a write fails, the record stays lower than the folders, which refuses nothing.
+   * @param isOld whether another store has proved that the folders are old. Then they are marked, and never start again
+   */
+  ended(storeId: number, isOld: boolean): void {
+    const folders = this.open.get(storeId) ?? [];
+    this.open.delete(storeId);
+    const written = folders.filter((open) => open.close(isOld ? 0 : open.number + 1));
+    if (isOld || written.length === 0) return;
+    try {
+      // The user may have deleted or replaced the whole directory meanwhile. Its file is not ours then.
+      const found = readClusterFile(this.options.directory);
+      if (found === undefined || found.identity !== this.file.identity) return;
+      if (written.every(({ folder, number }) => recordedGeneration(folder, found) === number))
+        this.save(this.withGenerations(written, 1));
+    } catch {
+      // The next start reports a directory that cannot be used.
+    }
+  }
+
+  private withGenerations(folders: readonly OpenGeneration[], increment: number): ClusterFile {
+    const changed = folders.map(({ folder, number }) => [basename(folder), number + increment] as const);
+    return { ...this.file, generations: new Map([...(this.file.generations ?? []), ...changed]) };
   }
 
   /**

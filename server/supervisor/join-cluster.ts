@@ -9,21 +9,20 @@ import { readClusterFile, writeClusterFile } from '#server/directory/cluster-fil
 import type { ClusterFile, StoreAddresses } from '#server/directory/cluster-record';
 import { askAddresses, splitAddresses } from '#server/connect/ask-addresses';
 import { securityOf } from '#server/directory/network-record';
-import { isAnotherCluster } from './other-stores';
+import { isAnotherCluster, OtherStores } from './other-stores';
 import { filesOf, type PlaceOptions, placeStores } from './place-stores';
+import { agreeOnSettings, type SettingOptions } from './shared-settings';
 import { SchedulerAccess } from '#server/connect/scheduler-access';
 import { ClusterIdentity, isIdentity } from '#cluster/cluster-identity';
 
-export interface JoinOptions extends PlaceOptions {
-  readonly regionMaxBytes?: number;
-}
+export interface JoinOptions extends PlaceOptions, Omit<SettingOptions, 'replicas'> {}
 
 /**
  * Prepares a directory for one new store that joins a running cluster. The store starts the next time that a cluster is
  * started in this directory. Does nothing if the directory already has such a store.
  * @param at the address of a store of the cluster
- * @throws ClusterError if the cluster cannot be reached, if it cannot reach the new store, or if the directory has a
- *   store of another cluster
+ * @throws ClusterError if the cluster cannot be reached, if it cannot reach the new store, if it has other settings,
+ *   or if the directory has a store of another cluster
  */
 export async function joinCluster(at: string, options: JoinOptions): Promise<void> {
   const { directory } = options;
@@ -48,6 +47,7 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
         `npx typekv cluster remove-store ${holder} on another machine, then join again. Otherwise, start it with ` +
         'its --directory, or choose another address with --listen or --advertise',
     );
+  const { regionMaxBytes } = agreeOnSettings(options, await new OtherStores(others, security).settings(cluster));
   writeClusterFile(directory, {
     ...(isIdentity(cluster.current) && { identity: cluster.current }),
     addresses: new Map([[storeId, address!]]),
@@ -57,7 +57,7 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
       founders: [...others.keys()],
       initialized: new Set(),
       replicas,
-      ...(options.regionMaxBytes !== undefined && { regionMaxBytes: options.regionMaxBytes }),
+      ...(regionMaxBytes !== undefined && { regionMaxBytes }),
     },
   });
 }

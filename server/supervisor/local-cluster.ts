@@ -5,6 +5,7 @@ import {
   concernsOneStore,
   explainEnd,
   explainStart,
+  isProvedOld,
   problemKind,
   type StartFailed,
   type StoreUnusable,
@@ -22,6 +23,13 @@ import { allAddresses, identityOf } from '#server/directory/network-record';
 import { isAnotherCluster, type OtherStores } from './other-stores';
 import type { PlaceOptions } from './place-stores';
 import { schedulerRecord } from './scheduler-record';
+import {
+  agreeOnSettings,
+  changedOptions,
+  type ReportedSettings,
+  type SettingOptions,
+  settingsOf,
+} from './shared-settings';
 import { whileStarting } from './start-mark';
 import type { PeerInspection, StoreInspection } from '#server/store-process/store-inspection';
 import type { SchedulerMemberOptions } from '#server/store-process/store-messages';
@@ -29,16 +37,7 @@ import { type StoreEnd, StoreProcess, type StoreProgram } from './supervised-sto
 import { removeFolder } from '#server/system/files';
 
 /** The options of a local cluster. Its directory is created if it does not exist. */
-export interface LocalClusterOptions extends PlaceOptions {
-  /** The number of replicas that each region should have. Default: that of the last start; 3 for a new cluster. */
-  readonly replicas?: number;
-  /**
-   * The size above which a region is split, in bytes. Default: that of the last start; see `StoreConfig` for a new
-   * cluster.
-   */
-  readonly regionMaxBytes?: number;
-  /** Which Raft features to use. Default: `production`, limited to the features that the solution implements. */
-  readonly raft?: RaftKind;
+export interface LocalClusterOptions extends PlaceOptions, SettingOptions {
   /** See `StoreProcessOptions`. The directory does not remember it, so each start must ask for the risk. */
   readonly allowOtherUsers?: boolean;
   /** The log of each store, `store-1.log` in the directory. Default: none. */
@@ -54,11 +53,19 @@ export interface ClusterEvents {
   readonly output: (storeId: number, line: string) => void;
   /** A line that says for which store the cluster waits. */
   readonly waits: (line: string) => void;
+  /** The options that this machine has taken from the running stores of other machines. */
+  readonly adopted: (options: readonly string[]) => void;
   /** Called for a store that failed to start, if the other stores of this machine run anyway. */
   readonly notStarted: (error: StoreUnusable | StartFailed) => void;
   /** The process of a store has ended, without `stop` or `kill`. */
   readonly ended: (storeId: number, end: StoreEnd) => void;
 }
+
+/**
+ * If other machines run, a start waits this long for their first heartbeats, in milliseconds. These can prove that the
+ * directory is an older copy, and then the start fails. A later proof stops the running store.
+ */
+const PROOF_MS = 1_500;
 
 /**
  * A cluster of store processes on this machine, or the part of a cluster that runs on this machine. Each store has its
@@ -72,6 +79,7 @@ export class LocalCluster {
   /** The ids of the stores that load their code and open their data. */
   private readonly starting = new Set<number>();
   private isStopping = false;
+  private raft: RaftKind = 'production';
   /** Why a store has failed, until it starts again. */
   private readonly problems = new Map<number, StoreProblem>();
 
@@ -102,21 +110,19 @@ export class LocalCluster {
   /**
    * Starts all stores, and completes when they accept requests. Some may fail because of their own data or code, if the
    * others are still of use. On any other failure, all stores are stopped.
-   * @throws ClusterError if a port is taken or the directory is in use; StartFailed if the code has stubs; TooFewStores
+   * @throws ClusterError if a port is taken, the directory is in use, or other machines run with other settings;
+   *   StartFailed if the code has stubs; TooFewStores
    */
   async start(): Promise<void> {
-    const { directory, program, replicas, regionMaxBytes } = this.options;
+    const { directory } = this.options;
     const known = this.recorded.read();
     await checkPorts(this.recorded.listen, (address) => this.holderOf(address, known));
-    const founders = [...this.addresses.keys()];
-    const { changesRegions } = program;
-    this.recorded.begin(
-      known,
-      schedulerRecord(known, { directory, founders, changesRegions, replicas, regionMaxBytes }),
-      program.solution,
-    );
+    const running =
+      known === undefined ? [] : await whileStarting(directory, () => this.others.settings(identityOf(known)));
+    this.recordSettings(known, running);
+    const proofMs = running.length > 0 && this.record.initialized.size > 0 ? PROOF_MS : 0;
     const ends = await whileStarting(directory, () =>
-      Promise.allSettled([...this.addresses.keys()].map((storeId) => this.startStore(storeId))),
+      Promise.allSettled([...this.addresses.keys()].map((storeId) => this.startStore(storeId, proofMs))),
     );
     const errors = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as Error] : []));
     const fatal =
@@ -127,6 +133,19 @@ export class LocalCluster {
     }
     for (const error of errors.filter(concernsOneStore)) this.options.events?.notStarted?.(error);
     this.recorded.savePlaces();
+  }
+
+  /** Records the settings of this start: those of the running stores, of the command line, or of the last start. */
+  private recordSettings(known: ClusterFile | undefined, running: readonly ReportedSettings[]): void {
+    const { directory, program, events, raft: given = 'production' } = this.options;
+    const { raft = given, ...agreed } = agreeOnSettings(this.options, running);
+    this.raft = raft;
+    const own = { directory, founders: [...this.addresses.keys()], changesRegions: program.changesRegions };
+    const alone = schedulerRecord(known, { ...this.options, ...own });
+    this.recorded.begin(known, schedulerRecord(known, { ...agreed, ...own }), program.solution);
+    const before = settingsOf({ ...this.record, scheduler: alone }, given);
+    const adopted = changedOptions(before, settingsOf(this.record, raft));
+    if (adopted.length > 0) events?.adopted?.(adopted);
   }
 
   /** Names the program that listens on the address of one of this machine's stores. */
@@ -149,14 +168,18 @@ export class LocalCluster {
     return this.processes.get(storeId)?.hasEnded === false;
   }
 
-  /** Starts one store that is not running. @throws ClusterError, StartFailed */
-  async startStore(storeId: number): Promise<void> {
+  /**
+   * Starts one store that is not running.
+   * @param proofMs see `PROOF_MS`
+   * @throws ClusterError, StartFailed
+   */
+  async startStore(storeId: number, proofMs = 0): Promise<void> {
     if (this.hasProcess(storeId)) throw new ClusterError(`store ${storeId} runs already`);
     this.problems.delete(storeId);
     this.starting.add(storeId);
     this.isStopping = false;
     try {
-      await this.launch(storeId);
+      await this.launch(storeId, proofMs);
     } catch (error) {
       if (concernsOneStore(error)) this.problems.set(storeId, { kind: error.kind, message: error.message });
       throw error;
@@ -165,7 +188,7 @@ export class LocalCluster {
     }
   }
 
-  private async launch(storeId: number): Promise<void> {
+  private async launch(storeId: number, proofMs: number): Promise<void> {
     const { directory, program, log, events = {} } = this.options;
     checkFolders(storeId, directory, this.record);
     const { network } = this.recorded.places();
@@ -182,18 +205,21 @@ export class LocalCluster {
       wasInitialized: initialized.has(storeId),
       ...(scheduler?.regionMaxBytes !== undefined && { regionMaxBytes: scheduler.regionMaxBytes }),
       compacts: this.options.program.compacts,
-      raft: raftFeatures(this.options.raft ?? 'production', this.options.program),
+      raft: raftFeatures(this.raft, this.options.program),
+      settings: settingsOf(this.record, this.raft),
       ...(scheduler && { scheduler: this.schedulerOptions(storeId, scheduler) }),
     };
     const store = new StoreProcess(options, program, {
-      initialized: () => this.recorded.initialized(storeId),
+      initialized: () => this.recorded.started(storeId),
       identified: (learned) => this.recorded.identified(learned),
       leads: (region) => events.leads?.(storeId, region.term, region),
       output: (line) => events.output?.(storeId, line),
       waits: (line) => events.waits?.(line),
     });
     this.processes.set(storeId, store);
-    const end = await store.untilStarted();
+    // This is the first callback, so the record is written before a stop completes.
+    void store.ended.then(({ failure }) => this.recorded.ended(storeId, isProvedOld(failure)));
+    const end = (await store.untilStarted()) ?? (await store.endWithin(proofMs));
     if (end !== undefined) throw explainStart(storeId, directory, end);
     // The store was removed while it was starting.
     if (!this.addresses.has(storeId)) return store.stop();

@@ -1,5 +1,6 @@
 import type { ConnectionProblem } from '#cluster/client/connection-problem';
 import { StoreDirectory } from '#cluster/members/store-directory';
+import { SchedulerAccess } from '#server/connect/scheduler-access';
 import { OLD_STORE } from '#server/grpc/check-identity';
 import { askStore } from '#server/grpc/client/ask-store';
 import type { Outcome } from '#server/grpc/grpc-adapters';
@@ -10,6 +11,7 @@ import type { ClusterFile, StoreAddresses } from '#server/directory/cluster-reco
 import { identityOfDirectory } from '#server/directory/folder-identity';
 import { identityOf, securityOf } from '#server/directory/network-record';
 import type { KnownStore } from './cluster-status';
+import type { ReportedSettings } from './shared-settings';
 import type { RemoteInspection, StoreInspection } from '#server/store-process/store-inspection';
 import type { ClusterIdentity } from '#cluster/cluster-identity';
 
@@ -83,6 +85,26 @@ export class OtherStores {
     );
     unwatch();
     return isNews;
+  }
+
+  /** The settings of the stores that answer. */
+  async settings(cluster: ClusterIdentity): Promise<ReportedSettings[]> {
+    const reported = this.directory.ids().map(async (id) => {
+      const inspection = await this.inspect(id, cluster);
+      if (inspection?.settings !== undefined) return [{ id, settings: inspection.settings }];
+      // A store of version 0.11.0 reports no settings. But if it is the scheduler, it can be asked for one of them.
+      return inspection?.scheduler === undefined ? [] : [{ id, settings: { replicas: await this.replicas(cluster) } }];
+    });
+    return (await Promise.all(reported)).flat();
+  }
+
+  private replicas(cluster: ClusterIdentity): Promise<number | undefined> {
+    const { security } = this;
+    const access = new SchedulerAccess(this.addresses, { cluster, ...(security && { security }) });
+    return access
+      .replicas()
+      .catch(() => undefined)
+      .finally(() => access.close());
   }
 
   /** Fetches the state of a store over gRPC; `undefined` if it does not answer, or a wrong or too old store does. */

@@ -3,6 +3,9 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { ClusterFile } from '#server/directory/cluster-record';
+import { UPGRADED } from '#cluster/cluster-identity';
+import { isOldCopy } from '#server/directory/folder-generation';
+import { checkFolder, hasData } from '#server/directory/folder-identity';
 import { diskRemedy, withRemedy } from '#server/leveldb/level-error';
 import type { StoreFailure } from '#server/store-process/store-messages';
 import { ClusterError } from '#server/system/cluster-error';
@@ -56,21 +59,45 @@ const REFUSALS = ['NotImplemented', 'SolutionError', 'ForbiddenCall'];
 
 export function problemKind(failure: StoreFailure | undefined): StoreProblem['kind'] {
   if (failure === undefined || failure.name === 'GaveUp') return 'stuck';
-  if (failure.name === 'DiskLost') return 'damaged';
+  if (failure.name === 'DiskLost' || isProvedOld(failure)) return 'damaged';
   if (failure.code === 'DiskError') return diskRemedy(failure.message) === undefined ? 'damaged' : 'blocked';
   return REFUSALS.includes(failure.name) ? 'blocked' : 'crashed';
 }
 
+/** Whether a store has stopped because another one has proved that its folders are an older copy. */
+export function isProvedOld(failure: StoreFailure | undefined): boolean {
+  return failure?.name === 'EntriesLost';
+}
+
 /**
- * Checks that a store still has the folders that it once had. Its process would notice that too, but only after it has
- * created a new folder in the place to which the old one must be moved back.
+ * Checks that a store still has the folders that it once had, and no older copies. Its process would notice a missing
+ * folder too, but only after it has created a new one in the place to which the old one must be moved back.
  * @throws StoreUnusable
  */
-export function checkFolders(storeId: number, directory: string, { initialized, scheduler }: ClusterFile): void {
+export function checkFolders(storeId: number, directory: string, record: ClusterFile): void {
+  const { initialized, scheduler } = record;
   const [store, member] = [join(directory, `store-${storeId}`), join(directory, `scheduler-${storeId}`)];
   if (initialized.has(storeId) && isEmpty(store)) throw new StoreUnusable(storeId, 'missing', hasNoData(store));
   if (scheduler?.initialized.has(storeId) === true && isEmpty(member))
     throw new StoreUnusable(storeId, 'damaged', hasNoData(member));
+  const old = [store, member].find((folder) => isOwnOldCopy(folder, storeId, record));
+  if (old !== undefined)
+    throw new StoreUnusable(storeId, 'damaged', `${old} is an older copy: the store has run since. ${ABOUT_OLD_COPY}`);
+}
+
+const ABOUT_OLD_COPY =
+  'With an older copy, a store could vote twice, and acknowledged writes could be lost. If you have its latest ' +
+  'folders, move them back. Otherwise, the store must be replaced. A backup works only if you restore the whole ' +
+  'directories of all machines together.';
+
+function isOwnOldCopy(folder: string, storeId: number, record: ClusterFile): boolean {
+  try {
+    checkFolder(folder, { cluster: record.identity ?? UPGRADED, storeId });
+    return hasData(folder) && isOldCopy(folder, record);
+  } catch {
+    // The folder belongs to another store, or cannot be read. The start fails with that reason.
+    return false;
+  }
 }
 
 function isEmpty(folder: string): boolean {
@@ -105,6 +132,7 @@ export function explainStart(
   if (failure?.name === 'ListenError') return new ClusterError(`store ${storeId}: ${failure.message}`);
   const unusable = (reason: string): StoreUnusable => new StoreUnusable(storeId, problemKind(failure), reason);
   if (failure?.name === 'DiskLost') return unusable(hasNoData(join(directory, `store-${storeId}`)));
+  if (isProvedOld(failure)) return unusable(`${failure!.message}. ${ABOUT_OLD_COPY}`);
   if (failure?.code === 'DiskError')
     return unusable(withRemedy(failure.message, 'If you can, correct the cause, or move its own folder back.'));
   const what = failure?.message ?? `its process ended with ${signal ?? `status ${code}`}`;
@@ -113,7 +141,8 @@ export function explainStart(
 
 /** The reason why a running store has ended by itself. */
 export function explainEnd(storeId: number, { failure, code }: StoreEnd): string {
-  return `store ${storeId} has stopped: ${failure?.message ?? `exit code ${code}`}`;
+  const reason = `store ${storeId} has stopped: ${failure?.message ?? `exit code ${code}`}`;
+  return isProvedOld(failure) ? `${reason}. ${ABOUT_OLD_COPY}` : reason;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterError } from '#server/system/cluster-error';
 import type { PeerInspection, StoreInspection } from '#server/store-process/store-inspection';
 import {
@@ -124,6 +125,11 @@ export class StoreProcess {
       await this.kill();
       return this.ended;
     }
+  }
+
+  /** Resolves to the exit status if the process ends in this time, and to `undefined` otherwise. */
+  async endWithin(durationMs: number): Promise<StoreEnd | undefined> {
+    return durationMs === 0 ? undefined : Promise.race([this.ended, sleep(durationMs, undefined, { ref: false })]);
   }
 
   /** The state of the store; `undefined` if its process has ended, or does not answer in time. */

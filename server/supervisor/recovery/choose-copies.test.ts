@@ -126,6 +126,11 @@ test('the majority is one of the voters with which the log ends', () => {
   expect(sources([copy({ log: [[2, add]] }), copy({ storeId: 2 })])[0]).toBe('1@1?');
 });
 
+test('an older copy of a folder is read, but counts for no majority', () => {
+  const old = { ...copy({ storeId: 2, log: [[2, put]] }), isOld: true };
+  expect(sources([copy({}), old])).toEqual(['1@2?', '1@2?', '1@2?', '1@2?']);
+});
+
 test('neighbouring ranges are listed as one', () => {
   const halves = [copy({ range: ['', 'k'], version: 2 }), copy({ id: 7, range: ['k', 't'], version: 3 })];
   expect(chooseCopies(halves)).toMatchObject({ incomplete: [{ end: bytesOf('t') }], lost: [{ start: bytesOf('t') }] });

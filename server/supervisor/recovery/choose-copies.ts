@@ -104,11 +104,12 @@ function termAt({ storage }: RegionCopy, index: number): number | undefined {
  * The keys for which the best copy certainly has every acknowledged write; `undefined` if there are none. The next
  * entry after its log would have needed a majority of the voters that the log ends with. If most of them survived, one
  * of them would have that entry. The keys that the log has split off have another log, so they do not count.
+ * An older copy of a folder is no survivor, because it may have forgotten that entry.
  */
 function completeRange(ranked: readonly RegionCopy[]): KeyRange | undefined {
   const { afterLog } = ranked[0]!;
   const { stores, learners = [], joint = null } = describeRegion(afterLog);
-  const survivors = ranked.map(({ storeId }) => storeId);
+  const survivors = ranked.filter(({ isOld }) => isOld !== true).map(({ storeId }) => storeId);
   return hasMajority({ stores, learners, joint }, survivors) ? rangeOf(afterLog) : undefined;
 }
 

@@ -6,6 +6,7 @@ import type { Engine } from '#kit/engine';
 import { RAFT_COLUMN_FAMILY, storeIdentKey } from '#kit/store/layout';
 import { readClusterFile } from '#server/directory/cluster-file';
 import type { ClusterFile } from '#server/directory/cluster-record';
+import { isOldCopy } from '#server/directory/folder-generation';
 import { checkFolder, hasData, identityOfDirectory } from '#server/directory/folder-identity';
 import { allAddresses } from '#server/directory/network-record';
 import { diskRemedy, isLocked, withRemedy } from '#server/leveldb/level-error';
@@ -85,7 +86,7 @@ export async function openDisks(
         await engine.open();
         // An attempt to start a store whose disk was lost leaves an empty database behind.
         if (!(await isBootstrapped(engine))) throw new Error(`${folder} has no data`);
-        readable.push(await readDisk(storeId, engine));
+        readable.push(await readDisk(storeId, engine, isOldCopy(folder, record)));
       } catch (error) {
         const { message } = error as Error;
         if (isLocked(error))

@@ -23,6 +23,8 @@ export interface RecoveryPlan extends Survey, Pick<Choice, 'lost' | 'incomplete'
   readonly sources: readonly RecordedSource[];
   /** The stores that could not be read, and why. */
   readonly unreadable: ReadonlyMap<number, string>;
+  /** The stores whose folder of data is an older copy. */
+  readonly oldCopies: readonly number[];
   /** Carries out the recovery. The diagnosis must allow it. */
   write<Report>(repair: Repair<Report>): Promise<Recovery<Report>>;
   close(): Promise<void>;
@@ -66,7 +68,8 @@ export async function planRecovery(own: Source, given: readonly Source[] = []): 
       assert(found.diagnosis.mayRecover, 'the diagnosis allows no recovery');
       return writeCluster(sources, { disks, members: home.record.scheduler && members, pieces }, repair);
     };
-    return { ...found, sources, unreadable: disks.unreadable, lost, incomplete, write, close };
+    const oldCopies = disks.readable.filter(({ isOld }) => isOld).map(({ storeId }) => storeId);
+    return { ...found, sources, unreadable: disks.unreadable, oldCopies, lost, incomplete, write, close };
   } catch (error) {
     await close();
     throw error;
@@ -132,7 +135,7 @@ function recoveredFile(records: readonly ClusterFile[], storeId: number): Cluste
   const { addresses, removed = new Set(), scheduler, network } = known;
   const [oldId, address] = [...addresses][0]!;
   const ids = new Set([storeId]);
-  // A machine that has joined knows the size of regions only if its own command named it.
+  // A machine that has joined with version 0.11.0 or earlier may not know the size of regions.
   const [regionMaxBytes] = records.flatMap((record) => record.scheduler?.regionMaxBytes ?? []);
   return {
     addresses: new Map([[storeId, address]]),

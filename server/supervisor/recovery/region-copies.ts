@@ -17,6 +17,8 @@ export interface RegionCopy extends LoadedPeer {
   readonly afterLog: Region;
   /** The unapplied writes, in log order. */
   readonly writes: readonly WriteOperation[];
+  /** See `StoreDisk`. */
+  readonly isOld?: boolean;
 }
 
 /** The open disk of a store, or of its member of the scheduler. */
@@ -25,6 +27,8 @@ export interface StoreDisk {
   readonly engine: Engine;
   readonly copies: readonly RegionCopy[];
   readonly tombstones: readonly Region[];
+  /** Whether the folder is known to be an older copy, which may lack writes that its store has acknowledged. */
+  readonly isOld?: boolean;
 }
 
 /** The disks of one kind, those of the stores or those of the scheduler. */
@@ -34,9 +38,9 @@ export interface Disks {
   readonly unreadable: ReadonlyMap<number, string>;
 }
 
-export async function readDisk(storeId: number, engine: Engine): Promise<StoreDisk> {
-  const copies = (await loadPeers(engine)).map((peer) => copyOf(storeId, peer));
-  return { storeId, engine, copies, tombstones: (await loadTombstones(engine)).tombstones };
+export async function readDisk(storeId: number, engine: Engine, isOld = false): Promise<StoreDisk> {
+  const copies = (await loadPeers(engine)).map((peer) => ({ ...copyOf(storeId, peer), isOld }));
+  return { storeId, engine, copies, isOld, tombstones: (await loadTombstones(engine)).tombstones };
 }
 
 export function copiesOf({ readable }: Disks): RegionCopy[] {

@@ -88,7 +88,8 @@ function storeOnDisk(
     const problem = { kind: 'missing', message: disks.unreadable.get(id)! } as const;
     return { ...store, process: undefined, inspection: undefined, problem };
   }
-  const member = members.readable.find(({ storeId }) => storeId === id)?.copies[0];
+  const memberDisk = members.readable.find(({ storeId }) => storeId === id);
+  const member = memberDisk?.copies[0];
   const inspection = {
     peers: disk.copies.map(({ region, raftState }) => ({
       ...describeRegion(region),
@@ -102,7 +103,8 @@ function storeOnDisk(
     schedulerVoters: member && votersOf(member.region.peers),
     metrics: new MetricsCollector().collect(0, []),
   };
-  const damage = scheduler?.initialized.has(id) === true ? members.unreadable.get(id) : undefined;
+  const unreadable = scheduler?.initialized.has(id) === true ? members.unreadable.get(id) : undefined;
+  const damage = disk.isOld || memberDisk?.isOld ? `a folder of store ${id} is an older copy` : unreadable;
   return damage === undefined
     ? { ...store, process: process.pid, inspection }
     : { ...store, process: undefined, inspection, problem: { kind: 'damaged', message: damage } };
