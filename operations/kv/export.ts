@@ -103,7 +103,7 @@ async function openPrivately(file: string | undefined): Promise<FileHandle | und
     keepOutputPrivate();
     return undefined;
   }
-  if (existsSync(file) && statSync(file).isFile() && !restrictToOwner(file))
+  if (!restrictToOwner(file))
     throw new UsageError(`Other users can read ${file}, and you may not change that. Use another name.`);
   return open(file, 'a', PRIVATE_FILE_MODE);
 }
@@ -170,6 +170,9 @@ async function* entriesAfter(last: DumpEntry | undefined, sources: readonly Sour
  * @throws UsageError if the file cannot be resumed
  */
 async function progressOf(file: string, wanted: DumpHeader): Promise<Progress | undefined> {
+  // Reading a pipe or a device could wait forever.
+  if (!statSync(file).isFile())
+    throw new UsageError(`${file} is not a regular file. To export to a pipe, leave the name out: kv export | COMMAND`);
   const reader = new DumpReader();
   let last: DumpEntry | undefined;
   let bytes = 0;

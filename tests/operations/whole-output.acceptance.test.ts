@@ -64,6 +64,18 @@ describe.each([
   });
 });
 
+test.each([
+  ['a device', 'typekv kv export /dev/full', EXIT.usage, 'is not a regular file'],
+  [
+    'a file that the disk cuts short',
+    'ulimit -f 50; typekv kv export cut',
+    EXIT.internalError,
+    'the file is too large',
+  ],
+])('an export to %s fails, and says why', async (_, command, status, reason) => {
+  expect(await shell(command)).toMatchObject({ status, stderr: expect.stringContaining(reason) as string });
+});
+
 test('a scan stops at the limit that the user gives', async () => {
   const { status, stdout } = await shell('typekv kv scan --limit 7 | wc -l');
   expect([status, Number(stdout)]).toEqual([EXIT.pass, 7]);
