@@ -18,8 +18,8 @@ export interface ClusterFile {
   /** The ids of the stores whose disks were initialized. None of them may start on an empty disk again. */
   readonly initialized: ReadonlySet<number>;
   /**
-   * The lowest generation that each folder may have, by its name, such as `store-1`: see `folder-generation.ts`. Missing
-   * until a store has started with a version after 0.11.0.
+   * The lowest generation that each folder may have, by its name, such as `store-1`: see `folder-generation.ts`.
+   * Missing until a store has started with a version after 0.11.0.
    */
   readonly generations?: ReadonlyMap<string, number> | undefined;
   /** The ids of the stores that were removed. No other store ever gets one of them. Missing if there are none. */

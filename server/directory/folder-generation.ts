@@ -1,7 +1,7 @@
 /**
- * Tells the latest state of a store's folder from an older copy. The folder's **generation** is a number that grows when
- * the store starts, and when its process ends. It is written into the folder first, and then into `cluster.json`. So
- * whenever a crash comes, the latest folder has at least the recorded number, and a folder with a lower one is a copy.
+ * Tells the latest state of a store's folder from an older copy. The folder's **generation** is a number that grows
+ * when the store starts, and when its process ends. It is written into the folder first, and then into `cluster.json`.
+ * So after any crash, the latest folder has at least the recorded number, and a folder with a lower one is a copy.
  */
 import { closeSync, fsyncSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { basename, join } from 'node:path';
