@@ -65,15 +65,10 @@ describe.each([
 });
 
 test.each([
-  ['a device', 'typekv kv export /dev/full', EXIT.usage, 'is not a regular file'],
-  [
-    'a file that the disk cuts short',
-    'ulimit -f 50; typekv kv export cut',
-    EXIT.internalError,
-    'the file is too large',
-  ],
-])('an export to %s fails, and says why', async (_, command, status, reason) => {
-  expect(await shell(command)).toMatchObject({ status, stderr: expect.stringContaining(reason) as string });
+  ['a device', 'typekv kv export /dev/full', 'is not a regular file'],
+  ['a file that the disk cuts short', 'ulimit -f 50; typekv kv export cut', 'the file is too large'],
+])('an export to %s fails, and says why', async (_, command, reason) => {
+  expect(await shell(command)).toMatchObject({ status: EXIT.usage, stderr: expect.stringContaining(reason) as string });
 });
 
 test('a scan stops at the limit that the user gives', async () => {
