@@ -10,21 +10,20 @@ import type { ClusterFile, StoreAddresses } from '#server/directory/cluster-reco
 import { askAddresses, splitAddresses } from '#server/connect/ask-addresses';
 import { securityOf } from '#server/directory/network-record';
 import { type AccessOptions, checkTokenIsShared, prepareLocalToken } from './local-access';
-import { isAnotherCluster } from './other-stores';
+import { isAnotherCluster, OtherStores } from './other-stores';
 import { filesOf, type PlaceOptions, placeStores } from './place-stores';
+import { agreeOnSettings, type SettingOptions } from './shared-settings';
 import { SchedulerAccess } from '#server/connect/scheduler-access';
 import { ClusterIdentity, isIdentity } from '#cluster/cluster-identity';
 
-export interface JoinOptions extends PlaceOptions, AccessOptions {
-  readonly regionMaxBytes?: number;
-}
+export interface JoinOptions extends PlaceOptions, AccessOptions, Omit<SettingOptions, 'replicas'> {}
 
 /**
  * Prepares a directory for one new store that joins a running cluster. The store starts the next time that a cluster is
  * started in this directory. Does nothing if the directory already has such a store.
  * @param at the address of a store of the cluster
- * @throws ClusterError if the cluster cannot be reached, if it cannot reach the new store, or if the directory has a
- *   store of another cluster
+ * @throws ClusterError if the cluster cannot be reached, if it cannot reach the new store, if it has other settings,
+ *   or if the directory has a store of another cluster
  */
 export async function joinCluster(at: string, options: JoinOptions): Promise<void> {
   const { directory } = options;
@@ -50,6 +49,7 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
         `npx typekv cluster remove-store ${holder} on another machine, then join again. Otherwise, start it with ` +
         'its --directory, or choose another address with --listen or --advertise',
     );
+  const { regionMaxBytes } = agreeOnSettings(options, await new OtherStores(others, security).settings(cluster));
   if (options.sharedTokenFile !== undefined) await prepareLocalToken(options, network);
   writeClusterFile(directory, {
     ...(isIdentity(cluster.current) && { identity: cluster.current }),
@@ -60,7 +60,7 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
       founders: [...others.keys()],
       initialized: new Set(),
       replicas,
-      ...(options.regionMaxBytes !== undefined && { regionMaxBytes: options.regionMaxBytes }),
+      ...(regionMaxBytes !== undefined && { regionMaxBytes }),
     },
   });
 }
