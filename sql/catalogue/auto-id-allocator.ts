@@ -10,7 +10,7 @@ import type { Table } from '#kit/sql/table';
 const BATCH = 1_000n;
 const COUNTER_MAX = 2n ** 64n - 1n;
 
-/** `a`, beside `r` for rows and `i` for indexes. */
+/** The letter `a` marks the key of `minIdKey`, as `r` marks rows and `i` marks indexes. */
 const MIN_ID_TAG = 0x61;
 
 type CountedTable = Pick<Table, 'id' | 'version'>;
@@ -114,8 +114,8 @@ export async function raiseCounter(transaction: ClientTransaction, { id }: Count
 }
 
 /**
- * Like `raiseCounter`, for a table that nodes may have reserved ids for, even during this transaction. The transaction
- * must also change the table's version. Each node then skips its ids below `next`.
+ * Raises the counter, and makes each node skip its reserved ids below `next`, even those that it reserves during this
+ * transaction. The transaction must also change the table's version.
  */
 export async function skipIdsBelow(transaction: ClientTransaction, table: CountedTable, next: bigint): Promise<void> {
   await raiseCounter(transaction, table, next);

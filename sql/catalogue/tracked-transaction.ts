@@ -50,7 +50,7 @@ export class TrackedTransaction {
   }
 
   /** Whether a session has locked one of the transaction's tables for writing between its start and `schema`. */
-  wasLockedUntil(schema: Schema): boolean {
+  hasMissedWriteLock(schema: Schema): boolean {
     const names = [...this.written.values()].map(lockNameOf);
     return this.laterWriteLocks(schema).some(({ table }) => names.includes(table));
   }

@@ -132,7 +132,7 @@ export class ForeignKeyWriter {
     for (const reference of gaining) if (!(await this.hasParent(reference, change))) violated.push(reference);
     const conflict = await (violated.length === 0
       ? this.rows.tryToWrite(table, change)
-      : this.rows.writerOf(table).findConflict(change));
+      : this.rows.findConflict(table, change));
     if (conflict !== undefined || violated.length > 0) return this.firstFailure(change, { losing, violated, conflict });
     for (const reference of gaining) this.guardParent(reference, change.next!.row);
     for (const reference of losing) await this.applyAction({ reference, change }, causes);

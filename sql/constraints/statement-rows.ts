@@ -58,16 +58,16 @@ export class StatementRows {
     return this.changed.has(id) ? this.changed.get(id) : found;
   }
 
-  /**
-   * Like `RowWriter.tryToWrite`. No constraint is checked. A row that is in the way is locked, because the result of an
-   * upsert or of `INSERT IGNORE` depends on that row even if it stays as it is.
-   */
+  /** Like `RowWriter.findConflict`, and locks the row that is in the way. */
+  async findConflict(table: Table, change: RowChange): Promise<RowConflict | undefined> {
+    const duplicate = await this.writerOf(table).findConflict(change);
+    return duplicate && this.locked(table, duplicate);
+  }
+
+  /** Like `RowWriter.tryToWrite`, and locks the row that is in the way. No constraint is checked. */
   async tryToWrite(table: Table, change: RowChange): Promise<RowConflict | undefined> {
     const duplicate = await this.writerOf(table).tryToWrite(change);
-    if (duplicate !== undefined) {
-      this.transaction.lock(rowKey(table, duplicate.handle));
-      return duplicate;
-    }
+    if (duplicate !== undefined) return this.locked(table, duplicate);
     const { old, next } = change;
     for (const finder of this.finders.values()) {
       if (finder.target.table.id !== table.id) continue;
@@ -76,6 +76,12 @@ export class StatementRows {
     }
     if (old !== undefined) this.track(table, old, next);
     return undefined;
+  }
+
+  /** The result of an upsert or of `INSERT IGNORE` depends on the duplicate row, even if that stays as it is. */
+  private locked(table: Table, duplicate: RowConflict): RowConflict {
+    this.transaction.lock(rowKey(table, duplicate.handle));
+    return duplicate;
   }
 
   private track(table: Table, old: StoredRow, next: StoredRow | undefined): void {

@@ -42,12 +42,18 @@ function interleavings(left: number, right: number): number[][] {
   ];
 }
 
-async function setUp(level = 'REPEATABLE READ') {
+async function setUp(level = 'REPEATABLE READ', hasForeignKeys = false) {
   const { first, second, pass } = await twoServers();
   const sessions = [first.connect(), second.connect()] as const;
   for (const { run } of sessions) await run(`SET SESSION TRANSACTION ISOLATION LEVEL ${level}`);
   const [{ run }] = sessions;
   await run('DROP TABLE t', 'CREATE TABLE t (id INT PRIMARY KEY, code INT UNIQUE, v INT)');
+  if (hasForeignKeys)
+    await run(
+      'INSERT INTO u VALUES (0, 0)',
+      'ALTER TABLE t ADD FOREIGN KEY (v) REFERENCES u (id)',
+      'CREATE TABLE child (code INT, FOREIGN KEY (code) REFERENCES t (code))',
+    );
   const reset = () => run('DELETE FROM t', 'INSERT INTO t VALUES (1, 10, 0), (2, 20, 1)');
   const resultWith = async (counts: unknown[]) => `${counts.join(' and ')}: ${await run('SELECT * FROM t')}`;
 
@@ -81,14 +87,30 @@ async function setUp(level = 'REPEATABLE READ') {
 
 test.each(['REPEATABLE READ', 'READ COMMITTED'])('%s: each order of the steps has a serial result', async (level) => {
   const { inOrder, atOnce } = await setUp(level);
-  const claim = async (pair: string[]) => {
+  const property = async (pair: string[]) => {
     const results: string[] = [];
     for (const order of interleavings(3, 3)) results.push(await inOrder(pair, order));
     const serial = [results[0], results.at(-1)];
     results.push(await atOnce(pair, [10, 20]), await atOnce(pair, [20, 10]));
     expect(results.filter((result) => !serial.includes(result))).toEqual([]);
   };
-  await fc.assert(fc.asyncProperty(pairs, claim), { seed: level.length, numRuns: 40, examples });
+  await fc.assert(fc.asyncProperty(pairs, property), { seed: level.length, numRuns: 40, examples });
+});
+
+/** The row `u.id = 7` does not exist. */
+const WITHOUT_PARENT = 'INSERT INTO t VALUES (1, 10, 7), (2, 20, 7) ON DUPLICATE KEY UPDATE v =';
+
+test.each([
+  [`${WITHOUT_PARENT} 0`, `${WITHOUT_PARENT} 1`],
+  [
+    'INSERT IGNORE INTO t VALUES (1, 10, 0), (3, 30, 0) ON DUPLICATE KEY UPDATE code = 20',
+    'DELETE FROM t WHERE id > 1',
+  ],
+])('with foreign keys, %s has a serial result beside %s', async (...pair) => {
+  const { inOrder } = await setUp('REPEATABLE READ', true);
+  const results: string[] = [];
+  for (const order of interleavings(3, 3)) results.push(await inOrder(pair, order));
+  expect(new Set(results)).toEqual(new Set([results[0], results.at(-1)]));
 });
 
 test.each([

@@ -2,7 +2,7 @@ import { assert } from '#kit/assert';
 import { compareBytes } from '#kit/bytes';
 import type { ErrorName } from '#kit/sql/error-codes';
 import { type SqlError, isSqlError, sqlError, unknownColumn } from '#kit/sql/errors';
-import type { RowConflict, StoredRow } from '#kit/sql/row-change';
+import type { RowChange, RowConflict, StoredRow } from '#kit/sql/row-change';
 import { type Table, autoIncrementColumn } from '#kit/sql/table';
 import type { Row, Value } from '#kit/sql/value';
 import { isSameName } from '#sql/catalogue/schema';
@@ -267,20 +267,27 @@ class Inserter {
     this.context.execution.memory.takeGrowth(old.row, row);
     const violation = this.values.violationOf(row);
     if (violation !== undefined) throw violation;
+    const duplicate = await this.tryToUpdate({ old, next: changedRow(table, old, row) });
+    if (duplicate !== undefined) throw this.writer.rows.writerOf(table).duplicate(duplicate, row);
+    this.counts.updated++;
+    await this.useId(row);
+  }
+
+  /** Like `ForeignKeyWriter.tryToWrite`. With `IGNORE`, an error leaves nothing of the change and its cascades. */
+  private async tryToUpdate(change: RowChange): Promise<RowConflict | undefined> {
+    const { table } = this;
     const { transaction } = this.context.tracked;
     const mayCascade = this.node.ignoresDuplicates && this.writer.referencesOf(table).fromChildren.length > 0;
     const savepoint = mayCascade ? transaction.savepoint() : undefined;
     try {
-      await this.writer.write(table, { old, next: changedRow(table, old, row) });
+      return await this.writer.tryToWrite(table, change);
     } catch (error) {
       if (savepoint === undefined) throw error;
-      // `IGNORE` continues the statement, so undo this row. The caches of the writer are outdated after that.
       transaction.rollbackTo(savepoint);
+      // The caches of the writer are outdated now.
       this.writer = new ForeignKeyWriter(this.context);
       throw error;
     }
-    this.counts.updated++;
-    await this.useId(row);
   }
 
   /** Throws the error of a row, unless `IGNORE` makes it a warning. */
