@@ -26,8 +26,8 @@ export function onSourceLines(code: string): string {
 }
 
 /**
- * The result of `onSourceLines`, and a function that maps a place in it to its column in the source, from 0. That column
- * is `undefined` in the first line, which the loader shares with a wrapper.
+ * The result of `onSourceLines`, and a function that maps a place in it to its column in the source, from 0. That
+ * column is `undefined` in the first line, which the loader shares with a wrapper.
  * @throws as `onSourceLines` does
  */
 export function withSourceColumns(code: string): { readonly text: string; readonly sourceColumnAt: ColumnFinder } {

@@ -26,7 +26,7 @@ const statement = fc.oneof(
 );
 const pairs = fc.array(statement, { minLength: 2, maxLength: 2 });
 
-/** In each of these pairs, one statement leaves the common row as it is, and writes a row that the other one does not. */
+/** In each pair, one statement leaves the common row as it is, and writes a row that the other one does not. */
 const examples: [string[]][] = [
   [['UPDATE t SET v = 0', 'UPDATE t SET v = 1']],
   [['INSERT INTO t VALUES (4, 10, 0), (2, 20, 0) ON DUPLICATE KEY UPDATE v = 0', 'UPDATE t SET v = 1']],

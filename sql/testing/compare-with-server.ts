@@ -112,7 +112,8 @@ class Comparison {
 
   summary(): string {
     return (
-      `-- ${this.statements} statements (${this.withUsing} with USING, ${this.failed} failed in ${this.clients.server.name}), ` +
+      `-- ${this.statements} statements (${this.withUsing} with USING, ` +
+      `${this.failed} failed in ${this.clients.server.name}), ` +
       `${this.probes} reads of whole tables: ${this.differences} differences`
     );
   }

@@ -512,7 +512,7 @@ describe('a commit that an earlier run has not found', () => {
     for (const name of ['ada', 'bob']) commit(`git/${name}`, solution(`git/${name}`, 'lab1/put'), 1);
   });
 
-  test('is doubtful if its date is before that run, in every later run and in the term, until it is confirmed', async () => {
+  test('is doubtful if its date is before that run, in later runs and in the term, until it is confirmed', async () => {
     today(20);
     await grade(LINE);
     complete(9);

@@ -19,7 +19,7 @@ export interface GradescopePolicy extends Scoring {
   readonly hasHiddenTests?: boolean;
 }
 
-/** The fields of `/autograder/submission_metadata.json` that decide how late a submission is, and which score it keeps. */
+/** The fields of `/autograder/submission_metadata.json` that decide how late an upload is, and its score. */
 export interface SubmissionMetadata {
   readonly created_at?: string;
   readonly assignment?: GradescopeDates;
@@ -81,7 +81,8 @@ export function scoredGrade(
   const earlier = lateness.penaltyPercent === 100 ? lastAcceptedUpload(policy, metadata) : undefined;
   if (earlier === undefined) return own;
 
-  const kept = `This upload is too late to count. You keep the score of your upload of ${timeText(earlier.time, policy.zone)}.`;
+  const earlierTime = timeText(earlier.time, policy.zone);
+  const kept = `This upload is too late to count. You keep the score of your upload of ${earlierTime}.`;
   const output = [kept, lateness.delay, grade.output ?? ''].join('\n');
   // Gradescope shows the score unless it withholds a test, and an unreadable upload has no tests.
   const tests = own.tests ?? (policy.hasHiddenTests === true ? [HIDDEN_PLACEHOLDER] : undefined);

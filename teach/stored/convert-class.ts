@@ -53,7 +53,7 @@ export function unlistedFiles(home: string): readonly string[] {
   return treeFiles(home, '.').filter((name) => WRITTEN_WITHOUT_LIST.test(name));
 }
 
-/** In versions up to 0.11.0, the last commit counted by default. Their rows keep that rule until they are graded again. */
+/** Up to version 0.11.0, the last commit counted by default. Such rows keep that rule until they are graded again. */
 export function withDefaultsOf({ choice }: SubmissionOrigin, assignment: Assignment): Assignment {
   const hasOldDefault = assignment.commit === 'best' && choice?.takesBestCommit === undefined;
   return hasOldDefault ? { ...assignment, commit: 'last' } : assignment;

@@ -15,7 +15,7 @@ export function readSavedClass(folder: string): SavedClass {
   return convertRecord(results, readRecord(folder, CLASS_RECORD, CLASS_RECORD_SHAPE));
 }
 
-/** What the runs into the folder of this `class.json` have found in repositories. A copy of the file alone has nothing. */
+/** What the runs into the folder of this `class.json` have found in repositories. The file alone does not say. */
 export function readSnapshots(classFile: string): SavedClass['repositories'] {
   return readRecord<ClassRecord>(dirname(classFile), CLASS_RECORD, CLASS_RECORD_SHAPE)?.repositories ?? [];
 }

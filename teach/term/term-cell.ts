@@ -59,7 +59,7 @@ export interface Budget {
   readonly laterTotal: (left: number) => number;
 }
 
-/** The sum of a student's scores from this assignment on. A doubtful score counts, and a gap gives and spends nothing. */
+/** The sum of a student's scores from this assignment on. A doubtful score counts; a gap gives and spends nothing. */
 export function totalFrom(sheet: Sheet, person: TermPerson, left: number, laterTotal: Budget['laterTotal']): number {
   const entry = sheet.entries.get(person)!;
   const { work } = entry.personal.excuse ? {} : outcomeOf(sheet, entry, { left: [left, left], laterTotal });

@@ -92,7 +92,7 @@ export function termTable(
   };
 }
 
-/** For each sheet, the sum of the later scores. The results are memoized, because many choices leave the same budget. */
+/** For each sheet, the sum of the later scores. It is memoized, because many choices leave the same budget. */
 function laterTotals(sheets: readonly Sheet[], person: TermPerson): readonly Budget['laterTotal'][] {
   const totals: Budget['laterTotal'][] = [() => 0];
   for (const sheet of sheets.slice(1).toReversed()) {

@@ -22,8 +22,8 @@ const STATES_MAX = 50_000;
 const STEPS_MAX = 20_000_000;
 
 /**
- * A pattern of the operator `REGEXP`. It has MariaDB's meaning. Some patterns are valid only in MySQL, such as `\u00e9`,
- * and have the meaning that they have there.
+ * A pattern of the operator `REGEXP`. It has MariaDB's meaning. Some patterns are valid only in MySQL, such as
+ * `\u00e9`, and have the meaning that they have there.
  * @throws SqlError ER_REGEXP_ERROR if the pattern is invalid. `test` throws ER_REGEXP_TIME_OUT if it needs too many
  *   steps
  */
