@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { type Stats, lstatSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 
+import { isPrivateFileOfPart } from '#grader/catalogue/public-files';
 import { folded } from '#harness/workers/loader/find-file';
 import { findHelpers } from '#harness/workers/loader/helper-files';
 import { decodeText } from '#kit/decode-text';
@@ -55,7 +56,8 @@ const NOT_OWN = ['labs', 'tests'];
 const TOP_FILES = ['typekv', 'package.json', 'package-lock.json', 'tsconfig.json'];
 
 /**
- * Fingerprints TypeKV's own code, without its tests. The hash is the same on all machines with the same files.
+ * Fingerprints TypeKV's own code, without its tests and the private files of the parts. The hash is the same on all
+ * machines with the same files.
  *
  * @param root the folder of TypeKV
  * @param before an earlier state; if no file was written since, no file is read
@@ -63,7 +65,9 @@ const TOP_FILES = ['typekv', 'package.json', 'package-lock.json', 'tsconfig.json
 export function typekvState(root: string, before?: TypekvState): TypekvState | undefined {
   return unlessUnreadable(() => {
     const entries = sourceFolders(root).flatMap((folder) => entriesBelow(root, `${folder}/`, isForeign));
-    const code = entries.filter(({ name, isLink }) => isLink || /(?<!\.test)\.(?:ts|js|json)$/.test(name));
+    const code = entries
+      .filter(({ name, isLink }) => isLink || /(?<!\.test)\.(?:ts|js|json)$/.test(name))
+      .filter(({ name }) => !isPrivateFileOfPart(name));
     const files = findEntries(root, [...code, ...TOP_FILES.map((name) => ({ name, isLink: false }))]);
     if (stampOf(files) === before?.stamp) return before;
     const all = files.map(read);

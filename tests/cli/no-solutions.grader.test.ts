@@ -1,21 +1,44 @@
 /**
  * Goal: what is made for students has no solution, unless an option asks for it. Method: copy the checkout, and put
- * markers into its reference, its solved `labs/`, and the secret files of an own lab. Then search every byte of what
- * the checkout and its npm package write, also in compressed and encoded form.
+ * markers into its reference, its solved `labs/`, the folder of a part, and the secret files of an own lab. Then search
+ * every byte of what the checkout and its npm package write, also in compressed and encoded form, and of what the
+ * sandbox shows.
  */
-import { cpSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync, inflateRawSync, inflateSync } from 'node:zlib';
 
+import { unzipSync } from 'fflate';
+
 import { EXIT } from '#cli/exit-codes';
 import { PROJECT_ROOT } from '#grader/root';
+import { needing } from '#harness/testing/missing-programs';
 import { treeFiles } from '#server/system/list-files';
+import { findSandbox } from '#teach/class/jobs/sandbox';
 import { SECRET, sampleLab, writeCourse } from '#teach/own-tests/testing/sample-course';
 
 import { UserFolder } from './testing/user-folder';
 
-const MARKERS = { labs: 'labs-marker-7c2d', reference: 'reference-marker-91ab', ownLab: SECRET };
+const MARKERS = {
+  labs: 'labs-marker-7c2d',
+  reference: 'reference-marker-91ab',
+  ownLab: SECRET,
+  part: 'part-marker-5e3f',
+};
+
+const PART = 'grader/parts/lab3b';
+const PUBLIC_FILES = ['contracts/planted.ts', 'costs/planted.ts', 'tests/planted.ts'];
+const PRIVATE_FOLDERS = [
+  ...['allowed-choices', 'designs', 'mutants', 'requirements', 'screens', 'second-solution', 'variations'],
+  'unknown',
+];
+/** Most of these names could match a pattern for public files, or a rule of npm. */
+const PLANTED_NAMES = ['planted.txt', 'README.md', 'properties.ts', 'tests/index.ts', 'costs/workloads.ts'];
+const PRIVATE_FILES = [
+  ...PRIVATE_FOLDERS.flatMap((folder) => PLANTED_NAMES.map((name) => `${folder}/${name}`)),
+  ...['unknown.ts', 'README.md', 'tests.ts', 'tests-old/index.ts'],
+];
 
 const user = new UserFolder(mkdtempSync(join(tmpdir(), 'typekv-no-solutions-')));
 const checkout = user.folder('checkout');
@@ -40,11 +63,23 @@ function solveLabs(): void {
     checkout.write(`labs/${added}`, `export const own = () => new NotImplemented('${MARKERS.labs}');\n`);
 }
 
+function plantFilesInPart(): void {
+  for (const path of PUBLIC_FILES) checkout.write(`${PART}/${path}`, 'export {};\n');
+  for (const path of PRIVATE_FILES) checkout.write(`${PART}/${path}`, `export const planted = '${MARKERS.part}';\n`);
+}
+
+/** Those of the planted files that a list of paths has. */
+function plantedIn(listing: string): string[] {
+  const paths = listing.split('\n');
+  return [...PUBLIC_FILES, ...PRIVATE_FILES].filter((file) => paths.some((path) => path.endsWith(`${PART}/${file}`)));
+}
+
 beforeAll(async () => {
   symlinkSync(join(PROJECT_ROOT, 'node_modules'), join(user.path, 'node_modules'));
   await checkout.output(`(cd "${PROJECT_ROOT}" && git ls-files -z -co --exclude-standard | tar --null -cT -) | tar -x`);
   symlinkSync(join(PROJECT_ROOT, 'node_modules'), join(checkout.path, 'node_modules'));
   solveLabs();
+  plantFilesInPart();
   markFunctions('reference', MARKERS.reference);
   const mutant = `# ${SECRET}\nfile: add.ts\nfind: to + step\nreplace: to - step\n`;
   writeCourse(join(user.path, 'course'), { ...sampleLab(), 'add-one/mutants/subtracts.yml': mutant });
@@ -81,6 +116,25 @@ test("the npm package has the reference, but nothing of the checkout's labs/", (
   expect(markersIn('package.tgz')).toEqual(['reference']);
 });
 
+test('of the folder of a part, the npm package has only the listed names', async () => {
+  expect(plantedIn(await user.output('tar tzf package.tgz'))).toEqual(PUBLIC_FILES);
+});
+
+const withSandbox = needing('a bubblewrap that may create namespaces', findSandbox().sandbox !== undefined);
+
+withSandbox.test('of the folder of a part, the sandbox of a checkout shows only the listed names', async () => {
+  user.write(
+    'job/labs/list.js',
+    `const { findSandbox } = require('../../checkout/teach/class/jobs/sandbox.ts');
+    const [program, ...words] = findSandbox().sandbox.wrap(process.cwd() + '/job', ['find', process.argv[2]]);
+    require('node:child_process').execFileSync(program, words, { stdio: 'inherit' });`,
+  );
+  const listing = await user.output(
+    'node -r ./checkout/harness/typescript/register.js job/labs/list.js "$PWD/checkout"',
+  );
+  expect(plantedIn(listing)).toEqual(PUBLIC_FILES);
+});
+
 describe.each([
   ['checkout', 'node checkout/typekv', ['labs', 'reference', 'ownLab']],
   ['package', 'node teaching/node_modules/typekv/typekv', ['reference', 'ownLab']],
@@ -89,6 +143,15 @@ describe.each([
     const printed = await user.output(`${typekv} pack ${COURSE} --guided --out edition.tgz`);
     expect(markersIn('edition.tgz')).toEqual([]);
     expect(printed).toContain('npx ./edition.tgz init my-kv');
+  });
+
+  test("Gradescope's archive has no solution", async () => {
+    await user.output(`${typekv} gradescope lab3b --out autograder.zip`);
+    const files = Object.entries(unzipSync(readFileSync(join(user.path, 'autograder.zip'))));
+    mkdirSync(join(user.path, 'autograder'), { recursive: true });
+    for (const [name, bytes] of files) writeFileSync(join(user.path, 'autograder', name), bytes);
+    expect(markersIn('autograder')).toEqual([]);
+    expect(plantedIn(await user.output('tar tzf autograder/typekv.tgz'))).toEqual(PUBLIC_FILES);
   });
 
   test('pack --with-solutions has the solutions, and does not offer the file to students', async () => {

@@ -213,6 +213,12 @@ describe('a document with a mistake is refused with file and line', () => {
     expect(existsSync(project.output)).toBe(false);
   });
 
+  test('a link to a private file of a part', async () => {
+    const file = 'grader/parts/lab1/mutants/raw-api.mutants';
+    project = new SmallProject({ 'docs/index.md': `# H\n\n[a](../${file})\n`, [file]: '' });
+    await expect(project.build(['docs/index.md'])).rejects.toThrow(`index.md:3: ${file} must not leave the checkout`);
+  });
+
   test('a page that is missing in the navigation, and a missing file in the navigation', async () => {
     project = new SmallProject({ 'docs/index.md': '# H\n', 'docs/lost.md': '# Lost\n' });
     const message = [

@@ -56,6 +56,7 @@ test.each([
   ['kit/b.ts', 'the excerpt names the file kit/b.ts, which does not exist'],
   ['kit', 'the excerpt names the file kit, which does not exist'],
   ['reference/a.ts', 'a page must not quote reference/a.ts'],
+  ['grader/parts/lab1/second-solution/a.ts', 'a page must not quote grader/parts/lab1/second-solution/a.ts'],
   ['./labs/a.ts', 'a page must not quote labs/a.ts'],
 ])('an excerpt of %s is refused', async (file, message) => {
   await expect(build(['open();'], file)).rejects.toThrow(`docs/index.md:3: ${message}`);

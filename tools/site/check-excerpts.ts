@@ -6,6 +6,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
+import { isPrivateFileOfPart } from '#grader/catalogue/public-files';
 import { decodeText } from '#kit/decode-text';
 import type { Document } from '#teach/markdown/document';
 
@@ -39,6 +40,8 @@ export function checkExcerpts({ file, tokens }: Document, root: string): Problem
 function mistakeOf(excerpt: string, line: number, source: string, root: string): Mistake | undefined {
   const path = join(root, source);
   if (NOT_QUOTED.test(source)) return { line, message: `a page must not quote ${source}: link to the stub instead` };
+  if (isPrivateFileOfPart(source))
+    return { line, message: `a page must not quote ${source}, because this file must not leave the checkout` };
   if (source.startsWith('..') || statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
     return { line, message: `the excerpt names the file ${source}, which does not exist` };
   const runs = runsOf(linesOf(excerpt, line + 1));

@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
 import { outputPath, relativeAddress, sourcePath } from '#cli/docs/output-path';
+import { isPrivateFileOfPart } from '#grader/catalogue/public-files';
 import type { Document } from '#teach/markdown/document';
 import type { Token } from '#teach/markdown/markdown-types';
 
@@ -90,6 +91,8 @@ function sourceTarget(root: string, file: string, fragment: string): Target {
   if (file.startsWith('..') || !existsSync(path)) return { problem: `the file ${file} does not exist` };
   if (!statSync(path).isFile())
     return { problem: `${file} is a folder: link to a file in it, or write its name without a link` };
+  if (isPrivateFileOfPart(file))
+    return { problem: `${file} must not leave the checkout: write its name without a link` };
   if (fragment !== '') return { problem: 'source files have no headings' };
   return { page: sourcePath(file), fragment, source: file };
 }

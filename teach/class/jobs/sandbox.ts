@@ -4,6 +4,7 @@ import { isAbsolute, join, normalize } from 'node:path';
 
 import type { SandboxFlags } from '#cli/sandbox-options';
 import { type System, THIS_SYSTEM } from '#server/system/system';
+import { publicPathsOfParts } from '#grader/catalogue/public-files';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
@@ -35,8 +36,8 @@ const SYSTEM = [
 ];
 
 /**
- * The paths of TypeKV that a grade or a type check loads. Solutions are not among them: `reference/`, the
- * solutions in `tests/`, and the cache of compiled solutions.
+ * The paths of TypeKV that a grade or a type check loads, besides the public files of the parts. Solutions are not
+ * among them: `reference/`, the solutions in `tests/`, and the cache of compiled solutions.
  */
 const OWN = [
   ...['package.json', 'tsconfig.json', 'node_modules', 'kit', 'cluster', 'server', 'sql', 'harness'],
@@ -108,7 +109,7 @@ function sharedMounts(): readonly string[] {
   // Hide a TypeKV that is inside a folder of the system.
   if (isInSystem(PROJECT_ROOT)) words.push('--tmpfs', PROJECT_ROOT);
   for (const path of filesOfNode()) if (!isInSystem(path)) words.push(...readOnly(path));
-  for (const path of OWN) words.push(...readOnly(join(PROJECT_ROOT, path)));
+  for (const path of [...OWN, ...publicPathsOfParts()]) words.push(...readOnly(join(PROJECT_ROOT, path)));
   // The version of the build tells `isInstalled` that this is a package.
   if (IS_INSTALLED) words.push(...readOnly(join(PROJECT_ROOT, 'dist', 'version.txt')), ...hoistedPackages());
   return words;
