@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { type Course, EDITION } from '#grader/catalogue/course';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
-import { partsNamed } from '#kit/parts';
+import { COURSE_PARTS, partsNamed } from '#kit/parts';
 
 /**
  * Each kind has the commands and pages of the one before it, and adds its own: the file that `pack` writes for
@@ -36,7 +36,7 @@ export function includesKind(kind: EditionKind, needed: EditionKind): boolean {
 }
 
 /** The labs whose code a cluster needs for all its features. */
-export const CLUSTER_LABS = ['lab1', 'lab2', 'lab3', 'lab4'];
+export const CLUSTER_LABS = [...new Set(COURSE_PARTS.map(({ lab }) => lab))];
 
 /** @param names labs, parts or folders: `lab2`, `lab2aa`, `lab2a`. Any other name is taken for a folder. */
 export function hasReferenceOf(names: readonly string[], edition = thisEdition(EDITION)): boolean {

@@ -40,7 +40,9 @@ test('npm run typecheck checks every JavaScript file', () => {
 });
 
 test('a folder has at most 25 source files, except for the graded suites', () => {
-  const folders = CODE.filter((file) => !/\.(?:test|bench)\.ts$|^grader\/suites\//.test(file)).map(posix.dirname);
+  const folders = CODE.filter((file) => !/\.(?:test|bench)\.ts$|^grader\/parts\/[^/]+\/tests\/[^/]+$/.test(file)).map(
+    posix.dirname,
+  );
   const sizeOf = (folder: string): number => folders.filter((other) => other === folder).length;
   expect(folders).toContain('kit');
   expect([...new Set(folders)].filter((folder) => sizeOf(folder) > 25)).toEqual([]);
@@ -48,7 +50,7 @@ test('a folder has at most 25 source files, except for the graded suites', () =>
 
 /** Tests have local classes, and all solutions of a part have the same ones. */
 const TESTS_AND_SOLUTIONS =
-  /\.test\.ts$|^(?:labs|tests\/(?:grader|releases\/(?:fixtures|programs))|docs)\/|\/testing\/solutions\//;
+  /\.test\.ts$|^(?:labs|tests\/(?:grader|releases\/(?:fixtures|programs))|docs)\/|\/(?:testing\/solutions|designs|second-solution)\//;
 
 test('no two classes have the same name', () => {
   const names = CODE.filter((file) => !TESTS_AND_SOLUTIONS.test(file)).flatMap(

@@ -18,10 +18,10 @@ test('a part of which nothing exists lacks everything, and each finding says wha
   const findings = await checkParts([nothing], stubs);
   expect(findings.map(({ where, problem, action }) => `${where}: ${problem}: ${action}`)).toEqual([
     'lab0x: reference/lab0x/ has no TypeScript file: write the complete solution there',
-    'lab0x: grader/suites/lab0x/tests.ts is missing: export the list "tests" from it',
+    'lab0x: grader/parts/lab0x/tests/index.ts is missing: export the list "tests" from it',
     'lab0x: docs/lab0x.md is missing: write the page of the part',
     'lab0x: docs/cheatsheets/lab0x.md is missing: write the cheat sheet of the part',
-    'lab0x: grader/mutants/lab0x/ has no mutant: add one with npx typekv zoo --import --bug NAME, ' +
+    'lab0x: grader/parts/lab0x/mutants/ has no mutant: add one with npx typekv zoo --import --bug NAME, ' +
       'then run npx typekv zoo lab0x --update',
   ]);
 });
@@ -30,7 +30,7 @@ test('a page of another part lacks the table, and a suite without tests of the p
   const halfDone: Part = { name: 'lab1x', lab: 'lab0', folder: 'lab1', title: 'Half done', page: 'cluster' };
   const findings = await checkParts([halfDone], stubs);
   expect(findings.map(({ problem }) => problem)).toEqual([
-    'grader/suites/lab1/tests.ts has no test of this part',
+    'grader/parts/lab1/tests/index.ts has no test of this part',
     'docs/cluster.md has no table of the graded tests',
     'docs/cluster.md lacks a layer',
   ]);

@@ -3,7 +3,10 @@ import { join } from 'node:path';
 
 import type { Finding } from '#cli/checkout';
 import { NAVIGATION, cheatSheetFile } from '#cli/docs/navigation';
-import { loadSuite, suiteFile } from '#cli/parts/load-suite';
+import type { GradedTest } from '#grader/catalogue/graded-test';
+import { loadPartModule } from '#grader/catalogue/part-modules';
+import { PARTS_FOLDER } from '#grader/catalogue/public-files';
+import { mutantsFolder } from '#grader/mutants/mutants';
 import { readMutantsFolder } from '#grader/mutants/mutants-file';
 import { slug } from '#grader/next/slug';
 import { PROJECT_ROOT } from '#grader/root';
@@ -96,9 +99,14 @@ function checkStubs({ name, folder }: Part, differences: readonly string[]): Fin
   return stale.map((difference) => ({ where: name, problem: difference, action: 'run npx typekv stubs' }));
 }
 
+/** `undefined` if the folder has no list of tests yet. */
+function loadSuite(folder: string): readonly GradedTest[] | undefined {
+  return loadPartModule(folder, 'tests/index.ts')?.tests;
+}
+
 function checkTests({ name, folder }: Part): Finding[] {
   const tests = loadSuite(folder);
-  const file = suiteFile(folder);
+  const file = `${PARTS_FOLDER}/${folder}/tests/index.ts`;
   if (tests === undefined)
     return [{ where: name, problem: `${file} is missing`, action: 'export the list "tests" from it' }];
   if (tests.some(({ part }) => part === name)) return [];
@@ -147,11 +155,11 @@ function checkPage({ name, folder, page, title }: Part): Finding[] {
 }
 
 function checkMutants({ name, folder }: Part): Finding[] {
-  const mutants = readMutantsFolder(join(PROJECT_ROOT, 'grader', 'mutants', folder));
+  const mutants = readMutantsFolder(join(PROJECT_ROOT, mutantsFolder(folder)));
   const kill = `run npx typekv zoo ${folder} --update`;
   if (mutants.length === 0) {
     const action = `add one with npx typekv zoo --import --bug NAME, then ${kill}`;
-    return [{ where: name, problem: `grader/mutants/${folder}/ has no mutant`, action }];
+    return [{ where: name, problem: `${mutantsFolder(folder)}/ has no mutant`, action }];
   }
   return mutants
     .filter((mutant) => mutant.kill === undefined)

@@ -1,5 +1,9 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { SUITE_FOLDERS } from '#grader/catalogue/course-part';
 import { isPageModule } from '#grader/catalogue/page-modules';
+import { PART_MODULES } from '#grader/catalogue/part-exports';
+import { PARTS_FOLDER } from '#grader/catalogue/public-files';
 import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import { type BundleOptions, cachedBundles } from '#harness/typescript/cached-bundles';
@@ -13,7 +17,10 @@ export async function bundle(entryPoint: string): Promise<string> {
 
 /** Like `bundle` for each entry point, but faster if they have many files in common. */
 export async function bundleAll(entryPoints: readonly string[]): Promise<string[]> {
-  const replaced: Record<string, string> = { 'grader/worker/shared-modules.ts': sharedModules(PROJECT_ROOT) };
+  const replaced: Record<string, string> = {
+    'grader/worker/shared-modules.ts': sharedModules(PROJECT_ROOT),
+    'grader/catalogue/part-modules.ts': partModules(PROJECT_ROOT),
+  };
   for (const [file, counterpart] of Object.entries(HOST_FILES))
     replaced[`${file}.ts`] = `export * from './${counterpart}.ts';`;
   const bundles = await cachedBundles(PROJECT_ROOT, OPTIONS, entryPoints, replaced);
@@ -58,5 +65,21 @@ function sharedModules(root: string): string {
     "  if (!(name in modules)) throw new Error('There is no module ' + name);",
     '  return modules[name]();',
     '}',
+  ].join('\n');
+}
+
+/**
+ * Generates the browser's version of `grader/catalogue/part-modules.ts`. A pattern in `require` would be shorter, but
+ * esbuild would also bundle the files with these names in all folders below, such as those of other solutions.
+ */
+function partModules(root: string): string {
+  const rows = SUITE_FOLDERS.flatMap((folder) => PART_MODULES.map((name) => `${folder}/${name}`))
+    .filter((path) => existsSync(join(root, PARTS_FOLDER, path)))
+    .map((path) => `  '${path}': () => require('./${PARTS_FOLDER}/${path}'),`);
+  return [
+    'const modules = {',
+    ...rows,
+    '};',
+    "export const loadPartModule = (folder, name) => modules[folder + '/' + name]?.();",
   ].join('\n');
 }

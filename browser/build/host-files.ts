@@ -9,7 +9,7 @@ export const HOST_FILES: Readonly<Record<string, string>> = {
   'grader/catalogue/extra-test-host': 'browser/host/extra-test-host',
   'grader/root': 'browser/host/root',
   'grader/worker/run-real': 'browser/host/run-real',
-  'grader/suites/lab1/grpc-calls': 'browser/host/no-connections',
+  'grader/parts/lab1/tests/grpc-calls': 'browser/host/no-connections',
 };
 
 /** The Node modules that the shared code uses, and their replacements in a browser. */

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 
 import type { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
+import { loadPartModule } from '#grader/catalogue/part-modules';
 import { testsOf } from '#grader/catalogue/suites';
 import { PARTS } from '#kit/parts';
 import { visibleText } from '#kit/visible-text';
@@ -11,7 +12,6 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { checkoutOption, courseOption } from '#cli/options';
-import { loadSuite } from '#cli/parts/load-suite';
 import { printError } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 
@@ -61,7 +61,9 @@ function printTable(course: Course): string {
 function row(part: CoursePart, course: Course): string[] {
   const { name, title, folder, optional, suite, isOwnLab = false } = part;
   const tests =
-    suite === undefined ? testsOf(part, course) : (loadSuite(suite) ?? []).filter((test) => test.part === name);
+    suite === undefined
+      ? testsOf(part, course)
+      : (loadPartModule(suite, 'tests/index.ts')?.tests ?? []).filter((test) => test.part === name);
   const points = tests.reduce((sum, test) => sum + test.points, 0);
   const seeds = tests.reduce((sum, test) => sum + (test.kind === 'simulated' ? test.seeds : 0), 0);
   return [

@@ -2,7 +2,7 @@ import { EDITION } from '#grader/catalogue/course';
 import type { Selection } from '#grader/run/plan/plan';
 import { testById } from '#grader/catalogue/suites';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { freeRunId } from '#grader/scenarios/free-run/free-run-size';
+import { freeRunId } from '#grader/catalogue/free-run-size';
 import { UsageError } from '#grader/usage-error';
 import { PARTS } from '#kit/parts';
 

@@ -19,7 +19,7 @@ export function cheatSheetFile(folder: string): string {
 const FOR_CONTRIBUTORS = [
   'CONTRIBUTING.md',
   'grader/mutants/README.md',
-  'grader/suites/README.md',
+  'grader/parts/README.md',
   'tools/stubs/README.md',
   'tools/site/README.md',
   'tests/README.md',

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { SUITES_WITHOUT_CODE } from '#grader/parts/common/suites';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { decodeText } from '#kit/decode-text';
 import { PARTS, type Part, pageFile } from '#kit/parts';
@@ -14,7 +15,7 @@ import type { OwnLab, OwnLabSource } from './own-labs';
  * before a method needs it. `testsOf` gives the tests.
  */
 export interface CoursePart extends Part {
-  /** The folder in `grader/suites/` with TypeKV's tests of the part, if it has any. */
+  /** The folder in `grader/parts/` with TypeKV's tests of the part, if it has any. */
   readonly suite?: string;
   /** The parts of a solution that the tests load. Set only for a suite that is not a part of the course. */
   readonly loads?: LoadedParts;
@@ -107,25 +108,17 @@ function ownPart(
 /** All courses share these records, so they can be compared by identity. */
 const OF_TYPEKV: readonly CoursePart[] = PARTS.map(typekvPart);
 
-/** Simulates the whole system as `typekv cluster` runs it. */
-export const PRODUCTION = typekvPart(
-  {
-    name: 'production',
-    lab: 'production',
-    folder: 'production',
-    title: 'The production suite',
-    page: 'production-suite',
-    optional: true,
-    loads: {
-      required: OF_TYPEKV.filter(({ optional }) => optional !== true),
-      optional: [['lab5a'], ['lab5b'], ['lab5c'], ['lab6a', 'lab6b'], ['lab6c']],
-    },
-  },
-  0,
-);
+/** The suites that are no parts of the course. Each loads all required parts. */
+export const OTHER_SUITES: readonly CoursePart[] = SUITES_WITHOUT_CODE.map(({ optionalFolders, ...suite }) => {
+  const loads = { required: OF_TYPEKV.filter(({ optional }) => optional !== true), optional: optionalFolders };
+  return typekvPart({ ...suite, lab: suite.name, folder: suite.name, optional: true, loads }, 0);
+});
 
 /** The suites that come with TypeKV: those of the parts, in the order of the course, and then the others. */
-export const SUITES: readonly CoursePart[] = [...OF_TYPEKV, PRODUCTION];
+export const SUITES: readonly CoursePart[] = [...OF_TYPEKV, ...OTHER_SUITES];
+
+/** Their folders in `grader/parts/`, each once. */
+export const SUITE_FOLDERS: readonly string[] = [...new Set(SUITES.map(({ folder }) => folder))];
 
 /**
  * TypeKV's parts, and then the own labs: those of the course file, or else those whose data have arrived.

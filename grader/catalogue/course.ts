@@ -10,7 +10,7 @@ import { UsageError } from '#grader/usage-error';
 import type { HelpLevel } from '#harness/report/report-data';
 import { pageFile } from '#kit/parts';
 
-import { type CoursePart, PRODUCTION, courseParts, mistakeIn, readPage } from './course-part';
+import { type CoursePart, OTHER_SUITES, courseParts, mistakeIn, readPage } from './course-part';
 import type { OwnLabSource } from './own-labs';
 import { EXTRA_TESTS_FILE, EXTRA_TESTS_FOLDER, type ExtraTestFiles, readExtraTests } from './tests-of-edition';
 
@@ -93,7 +93,7 @@ export class Course {
     };
     this.helpSettings = { ...this.gradeSettings, ...(this.hasAgentsFile && { agentsFile: true }) };
     this.parts = Object.freeze(courseParts(files?.labs, sources, data.references));
-    this.suites = [...this.parts, PRODUCTION];
+    this.suites = [...this.parts, ...OTHER_SUITES];
     this.folders = foldersOf(this.parts);
     this.ownParts = this.parts.filter(({ isOwnLab }) => isOwnLab === true);
     this.usedParts = hasOnlyOwnLabs ? this.ownParts : this.parts;

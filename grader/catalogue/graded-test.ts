@@ -54,7 +54,7 @@ export interface SimulatedTest extends About, Scenario {
    * `simulation`: the stores run on their own. Failures are shown in this order of methods.
    */
   readonly method: 'scripted' | 'exploration' | 'simulation';
-  /** The default number of seeds. grader/suites/README.md says how to choose it. */
+  /** The default number of seeds. grader/parts/README.md says how to choose it. */
   readonly seeds: number;
   /**
    * The events that must occur in at least one seed, so that the test cannot pass without testing anything. See

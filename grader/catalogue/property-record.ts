@@ -1,6 +1,6 @@
 import type { TopicName } from '#harness/report/story/from-trace/topics';
 
-/** What TypeKV knows about a property. The records of a lab are in a file such as `lab1-properties.ts`. */
+/** What TypeKV knows about a property. The records of a part are in its `properties.ts`. */
 export interface PropertyRecord {
   /** The section that explains it: one for all parts, or one per page. Tests of other pages use their `docsAnchor`. */
   readonly anchor: Anchor | AnchorsByPage;
@@ -26,33 +26,10 @@ export type PropertyRecords = Readonly<Record<string, PropertyRecord>>;
 /** Page and heading: `lab2aa#votes`. */
 export type Anchor = `${string}#${string}`;
 
-type AnchorsByPage = Readonly<Record<string, Anchor>>;
+export type AnchorsByPage = Readonly<Record<string, Anchor>>;
 
 export function explainedAt(anchor: Anchor | AnchorsByPage, more?: Omit<PropertyRecord, 'anchor'>): PropertyRecord {
   return { anchor, ...more };
-}
-
-/** The same anchor for the three parts of Raft. */
-export function inLab2a(anchor: Anchor): AnchorsByPage {
-  return { lab2aa: anchor, lab2ab: anchor, lab2ac: anchor };
-}
-
-/**
- * The anchors for an invariant of Raft. In the parts after lab2a, they link to sections about the store: if Raft has
- * passed lab2a, the likely cause of a violation is that the store loses state.
- */
-export function ofRaft(anchor: Anchor): AnchorsByPage {
-  return {
-    ...inLab2a(anchor),
-    lab2b: 'lab2b#how-to-read-a-failure',
-    lab2c: 'lab2c#receiving',
-    lab3a: 'lab3a#simulation',
-    lab3b: 'lab3b#linearizability',
-    lab5a: 'lab5a#simulation',
-    lab5b: 'lab5b#simulation',
-    lab5c: 'lab5c#simulation',
-    lab5d: 'lab5d#persisting',
-  };
 }
 
 /**

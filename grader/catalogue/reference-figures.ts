@@ -1,37 +1,12 @@
 import type { FigureValues } from '#harness/scenario/run-scenario';
 
-import recorded from './reference-figures.json';
+import { SUITE_FOLDERS } from './course-part';
+import { loadPartModule } from './part-modules';
 
 /**
  * The costs ("figures") that were measured for the reference solution with the default seeds, by the id of the test.
  * `npx typekv figures` records them, so that an edition without the reference has them, too.
  */
-export const REFERENCE_FIGURES: Readonly<Record<string, FigureValues>> = recorded;
-
-export interface ComparedFigure {
-  readonly test: string;
-  readonly name: string;
-  readonly value: number;
-  /** `undefined` if none is recorded, as for a test of an instructor. */
-  readonly reference: number | undefined;
-}
-
-/** The figures of these results, each beside that of the reference. */
-export function compareFigures(
-  results: readonly { readonly id: string; readonly figures?: FigureValues }[],
-): readonly ComparedFigure[] {
-  return results.flatMap(({ id, figures = {} }) => {
-    const ofReference = new Map(Object.entries(REFERENCE_FIGURES[id] ?? {}));
-    return Object.entries(figures).map(([name, value]) => ({
-      test: id,
-      name,
-      value,
-      reference: ofReference.get(name),
-    }));
-  });
-}
-
-/** Formats a figure for people, in the same way on every machine: `1,230` or `0.125`. */
-export function printFigure(value: number | undefined): string {
-  return value === undefined ? '–' : value.toLocaleString('en-US', { maximumSignificantDigits: 3 });
-}
+export const REFERENCE_FIGURES: Readonly<Record<string, FigureValues>> = Object.fromEntries(
+  SUITE_FOLDERS.flatMap((folder) => Object.entries(loadPartModule(folder, 'costs/figures.json') ?? {})),
+);

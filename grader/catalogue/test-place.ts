@@ -1,5 +1,5 @@
 /** Places in the source of graded tests. */
-import { join, relative, sep } from 'node:path';
+import { relative, sep } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { framesOf } from '#harness/scenario/failure-origin';
@@ -11,7 +11,8 @@ import type { GradedTest } from './graded-test';
 
 export type { TestPlace };
 
-const SUITES_FOLDER = join(PROJECT_ROOT, 'grader', 'suites') + sep;
+/** The files of graded tests. The folders below them have the worlds in which they run. */
+const TEST_FILE = /^grader\/parts\/[^/]+\/tests\/[^/]+$/;
 
 /** `undefined` unless the frame is in the source of tests. For an own test, that is the source of its author. */
 export function placeInTests({ origin }: GradedTest, frame: PrintedFrame): TestPlace | undefined {
@@ -19,8 +20,9 @@ export function placeInTests({ origin }: GradedTest, frame: PrintedFrame): TestP
     const [, file, line] = /^(.*):(\d+)$/.exec(origin.placeOf(frame) ?? '') ?? [];
     return file === undefined ? undefined : { file, line: Number(line), isExtra: true };
   }
-  if (!frame.file.startsWith(SUITES_FOLDER)) return undefined;
-  return { file: withSlashes(relative(PROJECT_ROOT, frame.file)), line: frame.line, isExtra: false };
+  if (!frame.file.startsWith(PROJECT_ROOT + sep)) return undefined;
+  const file = withSlashes(relative(PROJECT_ROOT, frame.file));
+  return TEST_FILE.test(file) ? { file, line: frame.line, isExtra: false } : undefined;
 }
 
 /**

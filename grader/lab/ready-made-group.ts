@@ -1,5 +1,6 @@
 /** Gives a test the same control of a ready-made group as of its own nodes. */
 import type { RaftNode } from '#cluster/raft-node';
+import * as kinds from '#grader/catalogue/ready-made-groups';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { StoreMessages } from '#harness/simulation/network/store-messages';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
@@ -8,7 +9,6 @@ import type { TypedMessage } from '#kit/design/replicated-store';
 import { misuse, requireThat } from './arguments';
 import type { Neighbours } from './incarnation';
 import { LabNode, type Methods } from './node';
-import * as kinds from './ready-made';
 
 export type GroupKind = 'raftNodes' | 'stores' | 'standaloneStore';
 

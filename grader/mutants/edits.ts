@@ -11,7 +11,7 @@ export interface Edit {
   readonly path: string;
   /** Each line begins with `-` (removed), `+` (added) or a space (context). Only added lines create a new file. */
   readonly lines: readonly string[];
-  /** Where the edit is written, such as `grader/mutants/lab1/raw-api.mutants:12`. */
+  /** Where the edit is written, such as `grader/parts/lab1/mutants/raw-api.mutants:12`. */
   readonly origin?: string;
 }
 

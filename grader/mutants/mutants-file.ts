@@ -23,7 +23,7 @@ import { readUserText } from '#grader/user-text';
 import { removeIfExists } from '#server/system/files';
 import { isForeign, listNames } from '#server/system/list-files';
 
-import { DESIGNS_FOLDER } from './designs';
+import { designsFolder } from './designs';
 import type { Edit } from './edits';
 
 /** The test and seed that killed a mutant before. `zoo --quick` replays only these. */
@@ -90,9 +90,12 @@ function shown(file: string): string {
   return relative(PROJECT_ROOT, file).replaceAll(sep, '/');
 }
 
-/** @throws UsageError if the file is malformed */
+/**
+ * @param file a path that ends like `lab1/mutants/raw-api.mutants`, which names the part
+ * @throws UsageError if the file is malformed
+ */
 export function readMutantsFile(file: string): readonly Mutant[] {
-  const [part, path] = [basename(dirname(file)), shown(file)];
+  const [part, path] = [basename(dirname(dirname(file))), shown(file)];
   const lines = readUserText(file, path)
     .split('\n')
     .map((text, i) => ({ text, origin: `${path}:${i + 1}` }));
@@ -187,7 +190,7 @@ function formatHeading({ name, label, kill }: Mutant): string {
 
 /** The name of the file for the mutants of a source: `raw-api.mutants`, `cluster.store.peer.mutants`. */
 export function mutantsFileName(source: string): string {
-  const inPart = source.replace(new RegExp(`^(?:reference|${DESIGNS_FOLDER})/[^/]+/`), '');
+  const inPart = source.replace(new RegExp(`^(?:reference/[^/]+|${designsFolder('[^/]+')})/`), '');
   return `${inPart.replace(/\.ts$/, '').replaceAll('/', '.')}.mutants`;
 }
 

@@ -3,27 +3,36 @@ import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-import { findMutants } from './mutants';
+import { SUITE_FOLDERS } from '#grader/catalogue/course-part';
+import { PROJECT_ROOT } from '#grader/root';
+
+import { findMutants, mutantsFolder } from './mutants';
 
 const home = mkdtempSync(join(tmpdir(), 'typekv-zoo-'));
 afterAll(() => rmSync(home, { recursive: true }));
 
-/** @returns the folder of a zoo in which one path has moved */
+/** @returns the root of a copy in which one path of `grader/parts/` has moved */
 function zooAfterMove(from: string, to: string): string {
-  const zoo = join(mkdtempSync(join(home, 'copy-')), 'zoo');
-  cpSync(__dirname, zoo, { recursive: true });
+  const root = mkdtempSync(join(home, 'copy-'));
+  const zoo = join(root, 'grader', 'parts');
+  for (const part of SUITE_FOLDERS)
+    cpSync(join(PROJECT_ROOT, mutantsFolder(part)), join(root, mutantsFolder(part)), { recursive: true });
   mkdirSync(dirname(join(zoo, to)), { recursive: true });
   renameSync(join(zoo, from), join(zoo, to));
-  return zoo;
+  return root;
 }
 
 test("a zoo that has lost a part's folder is refused", () => {
-  expect(() => findMutants(zooAfterMove('lab6b', '../lab6b'))).toThrow('grader/mutants/lab6b/ has no mutant');
+  expect(() => findMutants(zooAfterMove('lab6b/mutants', '../../lab6b'))).toThrow(
+    'grader/parts/lab6b/mutants/ has no mutant',
+  );
 });
 
-test.each(['commit.mutants', 'lab4/commit.mutants', 'lab4b/more/commit.mutants'])(
+test.each(['lab4b/commit.mutants', 'lab4/mutants/commit.mutants', 'lab4b/mutants/more/commit.mutants'])(
   'mutants in %s, where no part reads them, are refused',
   (path) => {
-    expect(() => findMutants(zooAfterMove('lab4b/commit.mutants', path))).toThrow(`grader/mutants/${path} is not read`);
+    expect(() => findMutants(zooAfterMove('lab4b/mutants/commit.mutants', path))).toThrow(
+      `grader/parts/${path} is not read`,
+    );
   },
 );

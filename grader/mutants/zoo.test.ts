@@ -2,7 +2,7 @@
 import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 
-import { DESIGNS_FOLDER, designsOf } from './designs';
+import { designFolder, designsOf } from './designs';
 import { editedPaths } from './edits';
 import { mutatedFiles, mutatedPartsOf } from './inject-mutant';
 import { readKnownKills } from './known-kills';
@@ -29,7 +29,7 @@ test('every mutant has a description below its name: at least 60 characters, in 
 test('every mutant changes only its own part or given code', () => {
   for (const { id, part, edits } of mutants) {
     const changed = editedPaths(edits);
-    const solutions = [`reference/${part}/`, ...designsOf(part).map((design) => `${DESIGNS_FOLDER}/${design}/`)];
+    const solutions = [`reference/${part}/`, ...designsOf(part).map((design) => `${designFolder(design)}/`)];
     const isOwn = EDITION.isWithoutPoints(part)
       ? changed.every(isGivenCode)
       : solutions.some((folder) => changed.every((path) => path.startsWith(folder)));

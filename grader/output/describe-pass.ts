@@ -1,4 +1,4 @@
-import { compareFigures, printFigure } from '#grader/catalogue/reference-figures';
+import { compareFigures, printFigure } from '#grader/costs/compare-figures';
 import { whyWithheld } from '#grader/run/gates';
 import type { TestResult } from '#grader/run/results';
 

@@ -1,5 +1,5 @@
 import type { Course } from '#grader/catalogue/course';
-import { printFigure } from '#grader/catalogue/reference-figures';
+import { printFigure } from '#grader/costs/compare-figures';
 import type { CostAdvice, GradeResults } from '#grader/run/results';
 import { wrap } from '#harness/report/text/wrap';
 import { withDocsCommands } from '#harness/report/what-to-read';

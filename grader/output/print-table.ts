@@ -3,7 +3,7 @@ import Table from 'cli-table3';
 import type { createColors } from 'picocolors';
 
 import type { Course } from '#grader/catalogue/course';
-import { compareFigures, printFigure } from '#grader/catalogue/reference-figures';
+import { compareFigures, printFigure } from '#grader/costs/compare-figures';
 import type { GradeResults, PartResult, TestResult } from '#grader/run/results';
 import { wrap } from '#harness/report/text/wrap';
 

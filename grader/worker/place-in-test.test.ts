@@ -9,7 +9,7 @@ import { FAILING_CASES, SOURCE_FILE } from './testing/failing-cases';
 const code = { instance: () => ({ load: () => undefined as never }) };
 const source = readFileSync(SOURCE_FILE, 'utf8');
 
-/** Makes the sample file count as the source of tests, although it is not in `grader/suites/`. */
+/** Makes the sample file count as the source of tests, although it is not in the folder of a part. */
 const origin: TestOrigin = {
   files: { public: ['cases.ts'], hidden: [], sources: { 'cases.ts': source } },
   path: 'cases.ts',

@@ -1,6 +1,6 @@
 import { Server } from 'node:net';
 
-import { realGrpc } from '#grader/suites/lab1/grpc';
+import { realGrpc } from '#grader/parts/lab1/tests/grpc';
 import type { CodeSource } from '#harness/simulation/code-source';
 import { NotImplemented } from '#kit/errors';
 

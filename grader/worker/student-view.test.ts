@@ -102,7 +102,7 @@ test('a wrong result after a request that was answered too early names the reque
 });
 
 test('an error in given code without a line of the solution names what the solution did last', () => {
-  const thrown = `TypeError: data.slice is not a function\n${frame('grader/scenarios/group.ts')}`;
+  const thrown = `TypeError: data.slice is not a function\n${frame('grader/parts/scenarios/group.ts')}`;
   const after = view(thrown, { root, solution, lastCall: 'node 2: propose "x", returns 3@2' });
   expect(after).toMatch(
     /^TypeError: data\.slice is not a function\n.* The last call before it: node 2: propose "x", returns 3@2$/,

@@ -156,7 +156,7 @@ function addSource(entry, file, imports) {
   entry.add(file);
   // Every entry already depends on npm's list of the installed packages.
   if (file.includes('node_modules/')) return;
-  // A new file can change what an import means, or match a pattern such as `../suites/*/tests.ts`.
+  // A new file can change what an import means, or match a pattern such as `./commands/*.ts`.
   const folder = path.dirname(file);
   if (folder !== '.') entry.add(folder);
   for (const each of imports)

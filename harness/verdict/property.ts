@@ -12,8 +12,8 @@ type SelfTestProperty =
   | 'nothing happens';
 
 /**
- * Its keys are the properties that a run can violate. `grader/catalogue/properties` adds those of the graded tests, by
- * declaration merging.
+ * Its keys are the properties that a run can violate. The `properties.ts` of each part in `grader/parts/` adds its
+ * own, by declaration merging.
  */
 export interface KnownProperties extends Record<SelfTestProperty, true> {}
 

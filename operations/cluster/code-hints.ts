@@ -1,6 +1,6 @@
 /** A bug that throws nothing looks like trouble with the machine. These sentences point to the code instead. */
 import { NotCommitted, OutcomeUnknown } from '#cluster/client/transactions/transaction-errors';
-import { hasReferenceOf } from '#grader/edition';
+import { CLUSTER_LABS, hasReferenceOf } from '#grader/edition';
 import { shellCommand } from '#grader/shell-command';
 import { Unavailable } from '#kit/unavailable';
 import { readClusterFile } from '#server/directory/cluster-file';
@@ -11,8 +11,6 @@ import { ClusterError } from '#server/system/cluster-error';
 import { clusterCommand } from './describe-diagnosis';
 
 export const SEE_STATUS = 'To see which stores run, use: npx typekv cluster status';
-
-const CLUSTER_LABS = ['lab1', 'lab2', 'lab3', 'lab4'];
 
 const PRODUCTION_HINT = 'If labs 1 to 4 pass, run: npx typekv grade production';
 

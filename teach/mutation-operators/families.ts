@@ -13,7 +13,7 @@ import ts from 'typescript';
 
 import { schedulerConfigWithDefaults } from '#cluster/scheduler/scheduler-config';
 import { descendants } from '#grader/diagnosis/javascript-slips/syntax';
-import { ELECTION_TIMEOUT, HEARTBEAT_INTERVAL } from '#grader/scenarios/settings';
+import { ELECTION_TIMEOUT, HEARTBEAT_INTERVAL } from '#grader/parts/scenarios/settings';
 import { raftConfigWithDefaults } from '#kit/raft/config';
 
 import { type Copy, type Shape, copiesIn, shapeOf } from './copies';

@@ -124,8 +124,8 @@ test("a test of an own lab is refused if the lab's page lacks its section", () =
 
 test.each([
   '#grader/catalogue/define-test',
-  '#grader/scenarios/draws',
-  '#grader/suites/lab1/answered-client',
+  '#grader/parts/scenarios/draws',
+  '#grader/parts/lab1/tests/answered-client',
   '#harness/scenario/check',
   '#cluster/raft-node',
   '#server/system/files',

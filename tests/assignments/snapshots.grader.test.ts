@@ -8,17 +8,19 @@ import { join } from 'node:path';
 import { FAULTS, NO_ANSWER, type World } from '#grader/lab/api';
 import type { LabNode } from '#grader/lab/node';
 import { passes, runInWorld } from '#grader/lab/testing/run-in-world';
+import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { PROJECT_ROOT } from '#grader/root';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import type { Node } from '#kit/node';
 import type * as StartRaftFile from '#kit/raft/start-raft';
 
 const SEEDS = Number(process.env['SEEDS'] ?? 10);
+const REFERENCE = join(PROJECT_ROOT, 'reference');
 
 type StartRaft = typeof StartRaftFile.startRaft;
 
 function load(solution: string, names = ['lab2a', 'lab2c']): StartRaft {
-  const parts = new Map(names.map((name) => [name, join(PROJECT_ROOT, solution, name)]));
+  const parts = new Map(names.map((name) => [name, join(solution, name)]));
   const loader = new ModuleLoader({ root: PROJECT_ROOT, parts, requireShared: require });
   return loader
     .instance({ forbidden: assert.fail, output: assert.fail })
@@ -81,7 +83,10 @@ function startGroup(world: World, startRaft: StartRaft, options: object | null =
   return { nodes, client, add, expectAgreement };
 }
 
-describe.each(['reference', 'tests/grader/second-solution'])('on the Raft of %s', (solution) => {
+describe.each([
+  ['the reference', REFERENCE],
+  ['the second solution', temporarySecondSolution()],
+])('on the Raft of %s', (_, solution) => {
   const startRaft = load(solution);
 
   test('a lagging follower gets a snapshot, a restart restores it, and the disk stays small', () =>
@@ -140,7 +145,7 @@ describe.each(['reference', 'tests/grader/second-solution'])('on the Raft of %s'
 });
 
 describe('the option snapshots', () => {
-  const startRaft = load('reference');
+  const startRaft = load(REFERENCE);
   const run = (options: object | null, start = startRaft) =>
     runInWorld((world) => startGroup(world, start, options).add(150));
 
@@ -157,7 +162,7 @@ describe('the option snapshots', () => {
   });
 
   test('only a service with snapshots needs lab2c, and it fails at its start without it', async () => {
-    const onLab2a = load('reference', ['lab2a']);
+    const onLab2a = load(REFERENCE, ['lab2a']);
     expect((await run(null, onLab2a)).failure).toBeUndefined();
     expect((await run({}, onLab2a)).failure?.message).toContain('does not list lab2c under needs');
   });

@@ -83,7 +83,7 @@ describe('a new project', () => {
 
   test('the package has no other design and no mutant', () => {
     const files = readdirSync(home, { recursive: true, encoding: 'utf8' });
-    expect(files).toContain(join('grader', 'suites', 'lab7a', 'tests.ts'));
+    expect(files).toContain(join('grader', 'parts', 'lab7a', 'tests', 'index.ts'));
     expect(files.filter((name) => /\b(?:designs|zoo|second-solution)\b|\.mutants\b/.test(name))).toEqual([]);
   });
 
@@ -291,7 +291,7 @@ describe('a project with a complete solution', () => {
   });
 
   test.each([
-    ['put-then-get', 'node_modules/typekv/grader/suites/lab1/requests.ts'],
+    ['put-then-get', 'node_modules/typekv/grader/parts/lab1/tests/requests.ts'],
     ['large-value', 'node_modules/typekv/grader/extra-tests/tests/large-value.ts.txt'],
   ])('a failure of %s names a line that the student can open', async (name, expected) => {
     const code = project.read('labs/lab1/raw-api.ts');

@@ -46,7 +46,7 @@ test('the terminal and both reports name the place in the test, but the editor d
   const { stdout, failure } = await gradeMutant('lab1/empty-put-deletes', '--problems');
   expect(lineOf(failure).trim()).toBe("await client.expectGet('empty', '');");
   const place = `${failure.testPlace!.file}:${failure.testPlace!.line}`;
-  expect(stdout.split('\n').filter((line) => line.includes('suites'))).toEqual([`Test    ${place}`]);
+  expect(stdout.split('\n').filter((line) => line.includes('/tests/'))).toEqual([`Test    ${place}`]);
   expect(read(failure.report!)).toContain(`<dt>Test</dt><dd>${place}</dd>`);
   expect(read(failure.report!.replace(/html$/, 'txt'))).toContain(`\nTest:   ${place}\n`);
 });

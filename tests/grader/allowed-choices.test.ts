@@ -1,25 +1,22 @@
 /**
  * Goal: the graded tests accept every choice that a lab page leaves to a solution. A variation (a correct solution that
- * chooses differently from the reference) shows this for each choice. Method: `allowed-choices/<page>.json` names the
- * variations for each sentence with "may" or "either", and for other sentences that offer a choice. The tests here
- * compare that file with the page and the variations.
+ * chooses differently from the reference) shows this for each choice. Method: a part's `allowed-choices/<page>.jsonl`
+ * names the variations for each sentence with "may" or "either", and for other sentences that offer a choice. The tests
+ * here compare that file with the page and the variations.
  */
 import { readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { PARTS, lessonFiles } from '#kit/parts';
 
 import { type AllowedChoice, problemsOfChoices } from './allowed-choices';
 import { pageSentences } from './page-sentences';
+import { PAGES, readTable, tableFile } from './page-tables';
 import { VARIATIONS } from './variations';
-
-const FOLDER = join(__dirname, 'allowed-choices');
-const PAGES = lessonFiles(PARTS).map((file) => basename(file, '.md'));
 
 test.each(PAGES)('each choice on the page %s has a variation', (page) => {
   const sentences = pageSentences(readFileSync(join(PROJECT_ROOT, 'docs', `${page}.md`), 'utf8'));
-  const choices = JSON.parse(readFileSync(join(FOLDER, `${page}.json`), 'utf8')) as AllowedChoice[];
+  const choices = readTable<AllowedChoice>(tableFile(page, 'allowed-choices'));
   expect(problemsOfChoices(page, sentences, choices, new Set(VARIATIONS.map(({ id }) => id)))).toEqual([]);
 });
 

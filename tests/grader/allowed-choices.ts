@@ -3,6 +3,7 @@
  * variations.
  */
 import type { PageSentence } from './page-sentences';
+import { tableFile } from './page-tables';
 
 /**
  * The row for one sentence in the table of choices. It quotes the sentence from the lab page, without Markdown marks.
@@ -29,7 +30,7 @@ export function problemsOfChoices(
   choices: readonly AllowedChoice[],
   known: ReadonlySet<string>,
 ): string[] {
-  const table = `tests/grader/allowed-choices/${page}.json`;
+  const table = tableFile(page, 'allowed-choices');
   const missing = sentences
     .filter(mayOfferChoice)
     .filter(({ text }) => !choices.some(({ sentence }) => sentence === text))
@@ -44,7 +45,7 @@ export function problemsOfChoices(
     if (quoted === undefined) return [`${where} is not on the page. Change it to the new text, or remove it.`];
     if ('notAChoice' in choice)
       return mayOfferChoice(quoted) ? [] : [`${where} has neither "may" nor "either", so it needs no row. Remove it.`];
-    if (choice.variations.length === 0) return [`${where} names no variation. Write one into tests/grader/variations.`];
+    if (choice.variations.length === 0) return [`${where} names no variation. Write one into the part's variations/.`];
     return choice.variations.filter((id) => !known.has(id)).map((id) => `${where}: there is no variation ${id}.`);
   });
   return [...missing, ...wrong];

@@ -12,8 +12,6 @@ import type { PartFolders } from '#grader/worker/task';
 import { runScenario } from '#harness/scenario/run-scenario';
 import { COURSE_PARTS } from '#kit/parts';
 
-export const SECOND_SOLUTION = foldersIn(join(__dirname, 'second-solution'));
-
 export function foldersIn(solution: string): PartFolders {
   const folders = COURSE_PARTS.map(({ folder }) => [folder, join(solution, folder)] as const);
   return Object.fromEntries(folders.filter(([, path]) => existsSync(path)));

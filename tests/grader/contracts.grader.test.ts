@@ -4,15 +4,16 @@
  * measures how many bugs the contracts name.
  */
 import { readFileSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 
-import { CONTRACTS } from '#grader/diagnosis/contracts/catalogue';
+import { contractsOf } from '#grader/catalogue/contracts';
+import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { PROJECT_ROOT } from '#grader/root';
 import { COURSE_PARTS } from '#kit/parts';
 import { generateMutants } from '#tools/mutation-testing/generated/generate';
 import { readHarmless } from '#tools/mutation-testing/generated/harmless';
 
-import { SECOND_SOLUTION, alarmsOf } from './contract-alarms';
+import { alarmsOf, foldersIn } from './contract-alarms';
 import { variedSolutions, withVariations } from './variations';
 
 jest.setTimeout(900_000);
@@ -24,11 +25,15 @@ test('each function that students must write has a contract', () => {
   const missing = files.flatMap((file) => {
     const stubs = readFileSync(join(PROJECT_ROOT, 'labs', file), 'utf8').matchAll(/NotImplemented\('\w+: ([\w.]+)'\)/g);
     const has = (name: string) =>
-      name.split('.').reduce<unknown>((owner, member) => Object(owner)[member], CONTRACTS[file]);
+      name
+        .split('.')
+        .reduce<unknown>((owner, member) => Object(owner)[member], contractsOf(dirname(file), basename(file)));
     return [...stubs].map(([, name]) => name!).filter((name) => !has(name));
   });
   expect(missing).toEqual([]);
 });
+
+const SECOND_SOLUTION = foldersIn(temporarySecondSolution());
 
 test('no contract fires for the second solution, or changes its runs', async () => {
   expect(await alarmsOf(SECOND_SOLUTION, { methods: ['scripted'], comparesHashes: true })).toEqual([]);

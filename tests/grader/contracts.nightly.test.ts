@@ -2,14 +2,17 @@
  * Goal: no contract fires for correct code. Method: run the tests of labs 1 to 4 on every correct solution that we
  * have.
  */
+import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { RELEASED_SOLUTION } from '#tools/release/releases';
 
-import { SECOND_SOLUTION, alarmsOf, foldersIn } from './contract-alarms';
+import { alarmsOf, foldersIn } from './contract-alarms';
 import { variedSolutions, withVariations } from './variations';
 
 jest.setTimeout(1_200_000);
 
 const methods = ['scripted', 'simulation'] as const;
+
+const SECOND_SOLUTION = foldersIn(temporarySecondSolution());
 
 test('no contract fires for the second solution, or changes its runs', async () => {
   const options = { methods: [...methods, 'exploration' as const], comparesHashes: true };

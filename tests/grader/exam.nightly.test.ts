@@ -5,6 +5,7 @@
 import { dirname, join } from 'node:path';
 
 import type { Exam, ExamWithQuestions } from '#grader/exam/exam';
+import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { CpuBudget } from '#harness/workers/pool/cpu-budget';
@@ -20,9 +21,11 @@ interface Examined {
   readonly use: (examine: (folder: string) => Promise<void>) => Promise<void>;
 }
 
+const SECOND_SOLUTION = temporarySecondSolution();
+
 const SOLUTIONS: readonly Examined[] = [
   { name: 'the reference', use: (examine) => examine(join(PROJECT_ROOT, 'reference')) },
-  { name: 'the second solution', use: (examine) => examine(join(__dirname, 'second-solution')) },
+  { name: 'the second solution', use: (examine) => examine(SECOND_SOLUTION) },
   ...[0, 1, 3].map((i): Examined => ({
     name: `combination ${i}`,
     use: (examine) => withVariations(combinations()[i]!, (folders) => examine(dirname(folders['lab1']!))),

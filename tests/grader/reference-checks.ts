@@ -9,7 +9,7 @@ import { type PlannedTest, select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
-import { allStates } from '#grader/suites/all-states';
+import { allStates } from '#grader/parts/scenarios/all-states';
 import type { Part } from '#kit/parts';
 
 /**

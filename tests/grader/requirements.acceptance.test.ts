@@ -8,19 +8,23 @@ import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
+import type { KnownKill } from '#grader/mutants/known-kills';
 import { type Mutant, findMutants } from '#grader/mutants/mutants';
 import { makePool } from '#grader/run/make-pool';
 import type { ZooResult } from '#tools/mutation-testing/kill-mutant';
 import { killMutants } from '#tools/mutation-testing/kill-mutants';
 
-import { PAGES, type RequirementKill, readRequirements } from './requirements';
+import { PAGES } from './page-tables';
+import { readRequirements } from './requirements';
+
+type RequirementKill = KnownKill & { readonly mutant: string };
 
 const MUTANTS = findMutants();
 
 /** The kills by their titles, so that a kill that several rows name is replayed once. */
 const KILLS: ReadonlyMap<string, RequirementKill> = new Map(
   PAGES.flatMap(readRequirements)
-    .flatMap((row) => ('tests' in row ? (row.kill ?? []) : []))
+    .flatMap((row) => ('tests' in row && row.kill !== undefined ? [{ ...row.kill, mutant: row.mutant }] : []))
     .map((kill) => [`${kill.test} kills ${kill.mutant} with seed ${kill.seed}`, kill]),
 );
 

@@ -2,9 +2,9 @@
  * Goal: every sentence of a lab page that requires or forbids something is graded, and a mutant shows that the tests
  * notice a violation. It stands in or before the first task whose tests check it.
  *
- * Method: `requirements/<page>.json` names the tests and mutants of each such sentence, in the order of the page. The
- * tests here compare that file with the page, the catalogue of graded tests, and the zoo of mutants. One of a row's
- * tests must kill one of its mutants: `zoo --quick` replays the kills that the zoo records, and
+ * Method: a part's `requirements/<page>.jsonl` names the tests and a mutant of each such sentence, in the order of the
+ * page. The tests here compare that file with the page, the catalogue of graded tests, and the zoo of mutants. One of a
+ * row's tests must kill its mutant: `zoo --quick` replays the kills that the zoo records, and
  * `requirements.acceptance.test.ts` those that a row names.
  */
 import { readFileSync } from 'node:fs';
@@ -19,12 +19,11 @@ import { PROJECT_ROOT } from '#grader/root';
 import { PARTS } from '#kit/parts';
 
 import { type PageSentence, pageSentences } from './page-sentences';
+import { PAGES } from './page-tables';
 import {
   type Known,
   NOT_GRADED_MARK,
-  PAGES,
   type Requirement,
-  type RequirementKill,
   isRequirement,
   problemsOf,
   readRequirements,
@@ -58,8 +57,8 @@ const KNOWN: Known = {
   kills: { 'lab1/a-mutant': { test: 'lab1/a-test', seed: 1 } },
   tasks: new Map([['lab1/a-test', { text: 'Task 1', end: 6 }]]),
 };
-const OTHER_KILL: RequirementKill = { mutant: 'lab1/a-mutant', test: 'lab1/other-test', seed: 1 };
-const graded = (sentence: string): Requirement => ({ sentence, tests: ['lab1/a-test'], mutants: ['lab1/a-mutant'] });
+const OTHER_KILL = { test: 'lab1/other-test', seed: 1 };
+const graded = (sentence: string): Requirement => ({ sentence, tests: ['lab1/a-test'], mutant: 'lab1/a-mutant' });
 const page = (...texts: string[]): PageSentence[] => texts.map((text, index) => ({ line: index + 1, text }));
 
 describe('problems are reported with page, line and sentence', () => {
@@ -69,7 +68,7 @@ describe('problems are reported with page, line and sentence', () => {
       'a sentence that is not on the page',
       page('It may.'),
       [graded('It must.')],
-      /lab1\.json: .*"It must\." is not on the page/,
+      /lab1\.jsonl: .*"It must\." is not on the page/,
     ],
     [
       'another order',
@@ -86,7 +85,7 @@ describe('problems are reported with page, line and sentence', () => {
     [
       'an unknown mutant',
       page('It must.'),
-      [{ ...graded('It must.'), mutants: ['lab1/b'] }],
+      [{ ...graded('It must.'), mutant: 'lab1/b' }],
       /lab1\.md:1: .*lab1\/b is not recorded/,
     ],
     [
@@ -102,18 +101,12 @@ describe('problems are reported with page, line and sentence', () => {
       /lab1\.md:1: .*"kill" names lab1\/other-test/,
     ],
     [
-      'a kill of a mutant that the entry does not list',
-      page('It must.'),
-      [{ ...graded('It must.'), kill: { mutant: 'lab1/b', test: 'lab1/a-test', seed: 1 } }],
-      /lab1\.md:1: .*"kill" names lab1\/a-test and lab1\/b/,
-    ],
-    [
       'a rule after the task whose test checks it',
       [{ line: 7, text: 'It must.' }],
       [graded('It must.')],
       /lab1\.md:7: .*lab1\/a-test checks it in "Task 1"/,
     ],
-    ['no mutant', page('It must.'), [{ ...graded('It must.'), mutants: [] }], /lab1\.md:1: .*names no mutant/],
+    ['no mutant', page('It must.'), [{ ...graded('It must.'), mutant: undefined }], /lab1\.md:1: .*names no mutant/],
     [
       'no mark',
       page('It must.'),

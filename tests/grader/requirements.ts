@@ -1,11 +1,9 @@
 /** Compares the table of a page's requirements with the page, the graded tests and the mutants. */
-import { readFileSync, readdirSync } from 'node:fs';
-import { basename, join } from 'node:path';
-
 import type { KnownKill, KnownKills } from '#grader/mutants/known-kills';
 import type { TaskSection } from '#grader/next/task-order';
 
 import type { PageSentence } from './page-sentences';
+import { readTable, tableFile } from './page-tables';
 
 /**
  * The row for one sentence in the table of requirements. It quotes the sentence from the lab page, without Markdown
@@ -17,17 +15,13 @@ interface Graded {
   readonly sentence: string;
   /** The graded tests that fail if a solution violates the requirement: `lab2b/log-on-disk`. */
   readonly tests: readonly string[];
-  /** The mutants that violate the requirement. */
-  readonly mutants: readonly string[];
-  /**
-   * One of the tests must kill one of the mutants. The zoo records only the first test that kills a mutant. If that is
-   * none of `tests`, this field names such a kill, and `requirements.acceptance.test.ts` replays it.
-   */
-  readonly kill?: RequirementKill;
-}
-
-export interface RequirementKill extends KnownKill {
+  /** A mutant that violates the requirement. One of the tests must kill it. */
   readonly mutant: string;
+  /**
+   * The zoo records only the first test that kills a mutant. If that is none of `tests`, this field names a kill by one
+   * of them, and `requirements.acceptance.test.ts` replays it.
+   */
+  readonly kill?: KnownKill;
 }
 
 /** A requirement that no test checks. On the page, `NOT_GRADED_MARK` follows the sentence. */
@@ -50,13 +44,8 @@ export interface Known {
   readonly tasks: ReadonlyMap<string, Pick<TaskSection, 'text' | 'end'>>;
 }
 
-const FOLDER = join(__dirname, 'requirements');
-
-/** The pages that have a table. */
-export const PAGES: readonly string[] = readdirSync(FOLDER).map((file) => basename(file, '.json'));
-
 export function readRequirements(page: string): readonly Requirement[] {
-  return JSON.parse(readFileSync(join(FOLDER, `${page}.json`), 'utf8')) as Requirement[];
+  return readTable(tableFile(page, 'requirements'));
 }
 
 export const NOT_GRADED_MARK = '(Not graded.)';
@@ -74,15 +63,14 @@ export function problemsOf(
   requirements: readonly Requirement[],
   known: Known,
 ): string[] {
-  const table = `tests/grader/requirements/${page}.json`;
+  const table = tableFile(page, 'requirements');
   const isListed = ({ text }: PageSentence): boolean => requirements.some(({ sentence }) => sentence === text);
   // A page states most requirements without a keyword, so the table may quote any sentence of the page.
   const required = sentences.filter((sentence) => isRequirement(sentence) || isListed(sentence));
   const missing = required
     .filter((sentence) => !isListed(sentence))
     .map(
-      ({ line, text }) =>
-        `docs/${page}.md:${line}: "${text}" is not in ${table}. Add it with the tests and mutants that check it.`,
+      ({ line, text }) => `docs/${page}.md:${line}: "${text}" is not in ${table}. Add it with its tests and a mutant.`,
     );
   const obsolete = requirements
     .filter(({ sentence }) => !required.some(({ text }) => text === sentence))
@@ -123,31 +111,27 @@ function problemsOfEntry(requirement: Requirement, known: Known, next: PageSente
   return unknown.length > 0 ? unknown : problemsOfKill(requirement, known);
 }
 
-function problemsOfNames({ tests, mutants }: Graded, known: Known): string[] {
+function problemsOfNames({ tests, mutant }: Graded, known: Known): string[] {
+  const problems = tests
+    .filter((id) => !known.tests.has(id))
+    .map((id) => `there is no graded test ${id} in this lab. Name another one.`);
+  if (tests.length === 0) problems.push('its entry names no test. Name one, or say "notGraded" and why.');
+  if (typeof mutant !== 'string') problems.push('its entry names no mutant. Name one in "mutant", or write one.');
+  else if (known.kills[mutant] === undefined)
+    problems.push(`the mutant ${mutant} is not recorded as killed. Run: ${zooCommand(mutant)} --update`);
+  return problems;
+}
+
+function problemsOfKill({ tests, mutant, kill }: Graded, { kills }: Known): string[] {
+  if (kill !== undefined)
+    return tests.includes(kill.test) ? [] : [`its "kill" names ${kill.test}. Name a test that the entry lists.`];
+  if (tests.includes(kills[mutant]!.test)) return [];
   return [
-    ...(tests.length === 0 ? ['its entry names no test. Name one, or say "notGraded" and why.'] : []),
-    ...(mutants.length === 0 ? ['its entry names no mutant. Name one, or write one into grader/mutants.'] : []),
-    ...tests
-      .filter((id) => !known.tests.has(id))
-      .map((id) => `there is no graded test ${id} in this lab. Name another one.`),
-    ...mutants
-      .filter((id) => known.kills[id] === undefined)
-      .map(
-        (id) =>
-          `the mutant ${id} is not recorded as killed. Run: ` + `npx typekv zoo ${id.replace('/', ' --bug ')} --update`,
-      ),
+    'none of its tests is recorded as killing its mutant. To see which tests kill the mutant, run: ' +
+      `${zooCommand(mutant)} --all. If the entry lists one of them, add "kill": { "test": …, "seed": … } to it.`,
   ];
 }
 
-function problemsOfKill({ tests, mutants, kill }: Graded, { kills }: Known): string[] {
-  if (kill !== undefined) {
-    if (tests.includes(kill.test) && mutants.includes(kill.mutant)) return [];
-    return [`its "kill" names ${kill.test} and ${kill.mutant}. Name a test and a mutant that the entry lists.`];
-  }
-  if (mutants.some((id) => tests.includes(kills[id]!.test))) return [];
-  return [
-    'none of its tests is recorded as killing one of its mutants. To see which tests kill a mutant, run: ' +
-      `npx typekv zoo ${mutants[0]!.replace('/', ' --bug ')} --all. If the entry lists one of them, add ` +
-      '"kill": { "mutant": …, "test": …, "seed": … }. Otherwise correct the entry, or write a mutant.',
-  ];
+function zooCommand(mutant: string): string {
+  return `npx typekv zoo ${mutant.replace('/', ' --bug ')}`;
 }

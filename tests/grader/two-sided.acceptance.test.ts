@@ -9,6 +9,7 @@ import { dirname, join } from 'node:path';
 
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { EDITION } from '#grader/catalogue/course';
+import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { PROJECT_ROOT } from '#grader/root';
 import { makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
@@ -83,6 +84,8 @@ test('the points of a lab, and of each part of an optional lab, add up to 100', 
   }
 });
 
+const SECOND_SOLUTION = temporarySecondSolution();
+
 test('the second solution passes a seed of production/everything', async () => {
-  expect(await productionFailure(pool, join(__dirname, 'second-solution'), { firstSeed: 1, seeds: 1 })).toBeUndefined();
+  expect(await productionFailure(pool, SECOND_SOLUTION, { firstSeed: 1, seeds: 1 })).toBeUndefined();
 });

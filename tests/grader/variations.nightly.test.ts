@@ -3,10 +3,8 @@
  * Method: grade each variation alone, in its own part and all later ones. Then give combinations of variations a
  * complete grade. One night runs a sample of the variations and of the combinations: see `rotation.ts`.
  */
-import { join } from 'node:path';
-
 import { EDITION } from '#grader/catalogue/course';
-import { readMutantsFile } from '#grader/mutants/mutants-file';
+import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
@@ -14,7 +12,7 @@ import { runTests } from '#grader/run/run-tests';
 import { LABS, PARTS } from '#kit/parts';
 
 import { chooseNight, sample } from './rotation';
-import { VARIATIONS, combinations, failuresOf } from './variations';
+import { PRE_VOTE_IN_LAB2A, VARIATIONS, combinations, failuresOf } from './variations';
 
 // A complete grade of all labs needs about seven minutes of processor time, and the machine may be busy.
 jest.setTimeout(3_600_000);
@@ -47,18 +45,17 @@ for (const variations of sample(combinations(), night)) {
   });
 }
 
-// This change is not among the variations (the fully correct solutions), and is graded only on lab2a. The page requires
-// that a timeout starts an election, not a pre-vote, and later parts rely on that.
 test('a lab2a with a pre-vote of its own keeps the points of lab2a', async () => {
-  const { edits } = readMutantsFile(join(__dirname, 'pre-vote-in-lab2a.mutants'))[0]!;
   const grade = { parts: ['lab2a'], isGraded: (id: string) => !id.includes('/explored'), seedsMax: 4 };
-  expect(await failuresOf(pool, [{ id: 'lab2a/pre-vote', folder: 'lab2a', edits }], grade)).toEqual([]);
+  expect(await failuresOf(pool, [PRE_VOTE_IN_LAB2A], grade)).toEqual([]);
 });
 
 // The parts in which students choose the design have their second solutions in `designs/`.
+const SECOND_SOLUTION = temporarySecondSolution();
+
 test('the second solution earns all points', async () => {
   const parts = EDITION.parts.filter(({ entryPoints }) => entryPoints === undefined);
-  const folders = foldersFor(findSolution(join(__dirname, 'second-solution'), EDITION), parts, new Set());
+  const folders = foldersFor(findSolution(SECOND_SOLUTION, EDITION), parts, new Set());
   const runs = await runTests(pool, folders, select({ parts: parts.map(({ name }) => name) }, EDITION).tests, {
     course: EDITION,
   });

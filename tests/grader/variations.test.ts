@@ -1,13 +1,9 @@
 /** Goal: an edit of the reference that breaks a variation is noticed without grading anything. */
-import { join } from 'node:path';
 
-import { readMutantsFile } from '#grader/mutants/mutants-file';
-
-import { VARIATIONS, combinations, variedFiles } from './variations';
+import { PRE_VOTE_IN_LAB2A, VARIATIONS, combinations, variedFiles } from './variations';
 
 test('every variation applies (if not, correct its edit)', () => {
-  const { edits } = readMutantsFile(join(__dirname, 'pre-vote-in-lab2a.mutants'))[0]!;
-  const refused = [...VARIATIONS, { id: 'lab2a/pre-vote', folder: 'lab2a', edits }].flatMap((variation) => {
+  const refused = [...VARIATIONS, PRE_VOTE_IN_LAB2A].flatMap((variation) => {
     try {
       variedFiles([variation]);
       return [];

@@ -1,6 +1,6 @@
 /**
- * Correct solutions that differ from the reference. Each variation in `variations/<folder>/` makes a choice that the
- * page of its part gives. Each folder in `designs/<folder>/` is a whole solution of a part, with another design.
+ * Correct solutions that differ from the reference. Each variation in a part's `variations/` makes a choice that the
+ * page of its part gives. Each folder in a part's `designs/` is a whole solution of that part, with another design.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,9 @@ import { designFiles, designWith, designsOf, inPlaceOfReference } from '#grader/
 import { type Edit, applyEdits, editedPaths } from '#grader/mutants/edits';
 import type { Files } from '#grader/mutants/files';
 import { referenceFiles } from '#grader/mutants/inject-mutant';
+import { variationsFolder } from '#grader/mutants/mutants';
 import { readMutantsFolder } from '#grader/mutants/mutants-file';
+import { PROJECT_ROOT } from '#grader/root';
 import type { GradePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
@@ -29,13 +31,18 @@ export interface Variation {
   readonly edits?: readonly Edit[];
 }
 
-const HOME = join(__dirname, 'variations');
-
 /** All variations, in the order of the course. */
 export const VARIATIONS: readonly Variation[] = PART_FOLDERS.flatMap((folder): Variation[] => [
   ...designsOf(folder).map((id) => ({ id, folder })),
-  ...readMutantsFolder(join(HOME, folder)).map(({ id, edits }) => ({ id, folder, edits })),
+  ...readMutantsFolder(join(PROJECT_ROOT, variationsFolder(folder))).map(({ id, edits }) => ({ id, folder, edits })),
 ]);
+
+/** It is not among the variations, because it is correct only for lab2a: later parts rely on a plain election. */
+export const PRE_VOTE_IN_LAB2A: Variation = {
+  id: 'lab2a/pre-vote',
+  folder: 'lab2a',
+  edits: readMutantsFolder(join(PROJECT_ROOT, variationsFolder('lab2a'), 'only-for-lab2a'))[0]!.edits,
+};
 
 export function variationsNamed(...ids: readonly string[]): Variation[] {
   return ids.map((id) => VARIATIONS.find((variation) => variation.id === id)!);

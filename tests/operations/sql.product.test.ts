@@ -135,7 +135,7 @@ test('a cluster runs on stubs if the reference gives labs 1 to 4, and SQL in mem
 
 test("a server whose solution writes rows in another format refuses the cluster's tables, and says why", async () => {
   const folder = join(directory, 'other');
-  const variations = readMutantsFolder(join(PROJECT_ROOT, 'tests', 'grader', 'variations', 'lab6a'));
+  const variations = readMutantsFolder(join(PROJECT_ROOT, 'grader', 'parts', 'lab6a', 'variations'));
   const variation = variations.find(({ name }) => name === 'other-formats')!;
   expect(injectMutant(variation, folder)).toBeUndefined();
   const other = String(await freePorts(1));

@@ -7,6 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
+import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { PROJECT_ROOT } from '#grader/root';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
@@ -20,6 +21,8 @@ import { RELEASED_SOLUTION, releaseCommits } from '#tools/release/releases';
 
 const RELEASES = [...releaseCommits().keys()];
 const SECOND = join(RELEASED_FILES.root, 'second');
+const SECOND_SOLUTION = temporarySecondSolution();
+
 const SOLUTIONS = new Map([
   ['second', SECOND],
   [RELEASES.at(-1)!, RELEASED_SOLUTION],
@@ -36,7 +39,7 @@ describe.each(EDITION.parts)('$name', ({ name, folder }) => {
   const releases = [...SOLUTIONS.keys()].filter((release) => existsSync(join(SOLUTIONS.get(release)!, folder)));
   const copies = new Map(releases.map((release) => [release, readCode(SOLUTIONS.get(release)!, [name], EDITION)]));
   const stubs = readCode(join(PROJECT_ROOT, 'labs'), [name], EDITION);
-  const honest = readCode(join(PROJECT_ROOT, 'tests/grader/second-solution'), [name], EDITION);
+  const honest = readCode(SECOND_SOLUTION, [name], EDITION);
   const released = readReleasedPrints([name]);
 
   test('the stored fingerprints are still valid; if not, see "A release" in tools/release/README.md', () => {
@@ -64,7 +67,7 @@ describe.each(EDITION.parts)('$name', ({ name, folder }) => {
 });
 
 test('a copied solution of an own lab adds to the share of a released reference', () => {
-  const ownReference = readCode(join(PROJECT_ROOT, 'tests/grader/second-solution'), ['lab4b'], EDITION);
+  const ownReference = readCode(SECOND_SOLUTION, ['lab4b'], EDITION);
   const copy = new Map([...readCode(SECOND, ['lab2b'], EDITION), ...ownReference]);
   const code = { submissions: new Map([['ada', copy]]), given: new Map(), released: readReleasedPrints(['lab2b']) };
   expect(findSimilar({ ...code, ownReference })[0]!.share).toBeGreaterThan(findSimilar(code)[0]!.share);

@@ -1,5 +1,5 @@
 /**
- * Goal: no screen changes unnoticed. Method: compare what the commands print with the golden files in this folder.
+ * Goal: no screen changes unnoticed. Method: compare what the commands print with their golden files.
  * `npm run record:screens` rewrites them. Read each change before you commit it.
  *
  * The same commands write reports, so this file also compares the picture of each report with its trace.

@@ -1,6 +1,6 @@
 import { wholeRegion } from '#cluster/keys/whole-region';
 import { gradedTest } from '#grader/catalogue/define-test';
-import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
+import { STORE_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { runScenario } from '#harness/scenario/run-scenario';
 import { StoreClient } from '#harness/scenario/store/store-client';

@@ -1,7 +1,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { ALL_FAULTS } from '#grader/scenarios/store/faults';
-import { simulateCluster } from '#grader/scenarios/store/simulate-cluster';
-import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
+import { ALL_FAULTS } from '#grader/parts/scenarios/store/faults';
+import { simulateCluster } from '#grader/parts/scenarios/store/simulate-cluster';
+import { STORE_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { runScenario } from '#harness/scenario/run-scenario';
 
 import { referenceCode } from './reference-code';

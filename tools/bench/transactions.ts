@@ -1,7 +1,7 @@
-import { STORE_DEFAULTS } from '#grader/scenarios/store/store-defaults';
-import { startTransactions } from '#grader/scenarios/transactions/transaction-cluster';
-import { ALL_KINDS } from '#grader/scenarios/transactions/transaction-kinds';
-import { TransactionWorkload } from '#grader/scenarios/transactions/transaction-workload';
+import { STORE_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
+import { startTransactions } from '#grader/parts/scenarios/transactions/transaction-cluster';
+import { ALL_KINDS } from '#grader/parts/scenarios/transactions/transaction-kinds';
+import { TransactionWorkload } from '#grader/parts/scenarios/transactions/transaction-workload';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { TransactionCluster } from '#harness/scenario/transactions/transaction-cluster';

@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { Command } from 'commander';
@@ -7,9 +6,10 @@ import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { showCount } from '#cli/progress/progress';
-import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { EDITION } from '#grader/catalogue/course';
+import { PARTS_FOLDER } from '#grader/catalogue/public-files';
 import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
+import { suiteOf } from '#grader/catalogue/suites';
 import { planWorkloads } from '#grader/costs/measure-costs';
 import { asJson } from '#grader/output/write-results';
 import { PROJECT_ROOT } from '#grader/root';
@@ -17,9 +17,9 @@ import { makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
+import type { FigureValues } from '#harness/scenario/run-scenario';
 import { quantity } from '#kit/quantity';
-
-const FILE = 'grader/catalogue/reference-figures.json';
+import { removeIfExists, writeFiles } from '#server/system/files';
 
 export function define(command: Command): Action {
   command.argument('<parts...>', 'the labs or parts whose measurements to record');
@@ -47,15 +47,23 @@ async function recordFigures(names: readonly string[]): Promise<ExitCode> {
     return EXIT.pointsLost;
   }
   const measured = new Map(runs.map((run) => [run.test.id, run.figures()]));
-  const workloads = planWorkloads(
-    EDITION.parts.map(({ name }) => name),
-    EDITION,
-  ).map(({ test }) => test);
-  const all = [...CATALOGUE, ...workloads].map(({ id }) => [
-    id,
-    measured.has(id) ? measured.get(id) : REFERENCE_FIGURES[id],
-  ]);
-  writeFileSync(join(PROJECT_ROOT, FILE), asJson(Object.fromEntries(all)));
-  print(`Recorded the measurements of ${quantity([...measured.values()].filter(Boolean).length, 'test')} in ${FILE}.`);
+  for (const folder of new Set(parts.map((part) => part.folder))) writeFigures(folder, measured);
+  const count = [...measured.values()].filter(Boolean).length;
+  print(`Recorded the measurements of ${quantity(count, 'test')} in ${figuresFile('PART')}.`);
   return EXIT.pass;
+}
+
+function figuresFile(folder: string): string {
+  return `${PARTS_FOLDER}/${folder}/costs/figures.json`;
+}
+
+/** The tests of the folder that have not run keep their figures. */
+function writeFigures(folder: string, measured: ReadonlyMap<string, FigureValues | undefined>): void {
+  const names = EDITION.suites.filter((part) => part.folder === folder).map(({ name }) => name);
+  const tests = [...suiteOf(folder), ...planWorkloads(names, EDITION).map(({ test }) => test)];
+  const figures = tests
+    .map(({ id }) => [id, measured.has(id) ? measured.get(id) : REFERENCE_FIGURES[id]] as const)
+    .filter(([, values]) => values !== undefined);
+  if (figures.length === 0) removeIfExists(join(PROJECT_ROOT, figuresFile(folder)));
+  else writeFiles(PROJECT_ROOT, new Map([[figuresFile(folder), asJson(Object.fromEntries(figures))]]));
 }

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { freeRunId } from '#grader/scenarios/free-run/free-run-size';
+import { freeRunId } from '#grader/catalogue/free-run-size';
 import { type Figure, stillStep } from '#harness/report/story/figure';
 import { answerTo } from '#harness/report/story/html/render-figure';
 import type { Story } from '#harness/report/story/story';

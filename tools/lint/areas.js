@@ -15,8 +15,8 @@
  * @property {string[]} importedBy the only files of the core that may import it
  */
 
-/** These two files list the properties and the modules of all parts. */
-const LISTS_OF_PARTS = ['grader/catalogue/properties.ts', 'harness/scenario/database/modules.ts'];
+/** This file lists the modules of all parts. */
+const LIST_OF_MODULES = 'harness/scenario/database/modules.ts';
 
 /** @type {Record<string, Area>} */
 const AREAS = {
@@ -25,24 +25,19 @@ const AREAS = {
     paths: [
       '^sql/',
       '/lab6[a-c]?[/.-]',
-      '^(kit|harness/scenario|grader/scenarios)/sql/',
-      '^(kit|cluster|grader/scenarios)/changes/',
-      '^grader/suites/production/',
+      '^(kit|harness/scenario|grader/parts/scenarios)/sql/',
+      '^(kit|cluster|grader/parts/scenarios)/changes/',
+      '^grader/parts/production/',
     ],
     uses: [],
     // A store and a client offer the calls of a change feed.
-    importedBy: [...LISTS_OF_PARTS, 'cluster/store-modules.ts', 'server/connect/cluster-client.ts'],
+    importedBy: [LIST_OF_MODULES, 'cluster/store-modules.ts', 'server/connect/cluster-client.ts'],
   },
   lab7: {
-    paths: [
-      '/lab7[a-c]?[/.-]',
-      '^harness/scenario/design/',
-      '^grader/scenarios/(commit|design|engine)/',
-      '^server/engines/',
-    ],
+    paths: ['/lab7[a-c]?[/.-]', '^harness/scenario/design/', '^server/engines/'],
     uses: [],
     // A real store can run on the engine of lab7a.
-    importedBy: [...LISTS_OF_PARTS, 'server/store-process/running-store.ts'],
+    importedBy: [LIST_OF_MODULES, 'server/store-process/running-store.ts'],
   },
   operations: { paths: ['^operations/', '^browser/status-page/'], uses: ['sql', 'lab7'], importedBy: [] },
   teach: { paths: ['^teach/'], uses: [], importedBy: [] },

@@ -8,10 +8,10 @@ import { git, gitEnvironment } from '#grader/mutants/git';
 import {
   MUTABLE_FOLDERS,
   type Mutant,
-  VARIATIONS_FOLDER,
-  ZOO_FOLDER,
   isGivenCode,
+  mutantsFolder,
   partWith,
+  variationsFolder,
 } from '#grader/mutants/mutants';
 import { MUTANT_NAME, mutantsFileName, readMutantsFolder, saveMutant } from '#grader/mutants/mutants-file';
 import { UsageError } from '#grader/usage-error';
@@ -48,7 +48,7 @@ export function importMutant({ root, name: given, patchFile, isVariation = false
   const name = given.startsWith(`${part}/`) ? given.slice(part.length + 1) : given;
   if (!MUTANT_NAME.test(name))
     throw new UsageError(`'${given}' cannot name a mutant of ${part}. Use only a-z, 0-9 and -, as in vote-twice.`);
-  const folder = join(root, isVariation ? VARIATIONS_FOLDER : ZOO_FOLDER, part);
+  const folder = join(root, isVariation ? variationsFolder(part) : mutantsFolder(part));
   const old = readMutantsFolder(folder).find((mutant) => mutant.name === name);
   const mutant = {
     id: `${part}/${name}`,

@@ -1,5 +1,5 @@
 /**
- * Writes `grader/run/plan/first-tests.json`: the tests whose first seed kills many mutants in little CPU time come
+ * Writes `grader/parts/common/first-tests.json`: the tests whose first seed kills many mutants in little CPU time come
  * first. Run it when many tests or mutants are new:
  *
  *     npx typekv grade --solution reference --seeds 3 --json results.json
@@ -33,7 +33,7 @@ const inOrder = PART_FOLDERS.flatMap((folder) => {
   return inFolder.flatMap(({ tests }) => tests).sort((left, right) => killsPerSecond(right) - killsPerSecond(left));
 });
 writeFileSync(
-  join(PROJECT_ROOT, 'grader', 'run', 'plan', 'first-tests.json'),
+  join(PROJECT_ROOT, 'grader', 'parts', 'common', 'first-tests.json'),
   `${JSON.stringify(
     inOrder.map(({ id }) => id),
     null,

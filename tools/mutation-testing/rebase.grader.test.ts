@@ -69,7 +69,7 @@ beforeEach(() => {
   const files = {
     [FILE]: REFERENCE,
     'reference/lab1/use.ts': IMPORTER,
-    'grader/mutants/lab1/count.mutants': MUTANTS,
+    'grader/parts/lab1/mutants/count.mutants': MUTANTS,
     'tsconfig.reference.json': JSON.stringify(CONFIG),
   };
   writeFiles(root, new Map(Object.entries(files)));
@@ -96,7 +96,7 @@ function rebase(renames?: Readonly<Record<string, string>>): RebaseReport {
 }
 
 function mutantNow(): Mutant {
-  return readMutantsFolder(join(root, 'grader/mutants/lab1'))[0]!;
+  return readMutantsFolder(join(root, 'grader/parts/lab1/mutants'))[0]!;
 }
 
 function textNow(): string {
@@ -200,7 +200,7 @@ test('a file that was moved and edited is followed, also before git knows of it'
   edit(IMPORTER.replace('./count', './raft/quorum'), 'reference/lab1/use.ts');
   expect(rebase()).toMatchObject({ isCarried: true, problems: [] });
   expect(textNow()).toBe(MUTANTS.replace(FILE, moved));
-  expect(readdirSync(join(root, 'grader/mutants/lab1'))).toEqual(['raft.quorum.mutants']);
+  expect(readdirSync(join(root, 'grader/parts/lab1/mutants'))).toEqual(['raft.quorum.mutants']);
   expect(mutatedNow(moved)).toBe(BEGINNING + MUTATED);
 });
 

@@ -119,7 +119,7 @@ function checkOut(commit: string, root: string): void {
 function testIds(root: string): string[] {
   const script = `JSON.stringify([
     ...require('./grader/catalogue/catalogue.ts').CATALOGUE,
-    ...require('./grader/suites/production/tests.ts').tests,
+    ...require('./grader/parts/production/tests/index.ts').tests,
   ].map(({ id }) => id))`;
   const hook = join(root, 'harness/typescript/register.js');
   const ids = execFileSync(process.execPath, ['-r', hook, '-p', script], { cwd: root, encoding: 'utf8' });

@@ -3,16 +3,17 @@
  * matches none adds a screen.
  */
 import { printError } from '#cli/print';
+import { PROJECT_ROOT } from '#grader/root';
 import { writeFiles } from '#server/system/files';
 
-import { SCREENS_FOLDER, makeScreens, recordedNames } from './screens';
+import { makeScreens, recordedNames, screenFile } from './screens';
 
 async function main(beginnings: readonly string[]): Promise<void> {
   const names = beginnings.flatMap((beginning) => {
     const known = recordedNames().filter((name) => name.startsWith(beginning));
     return known.length > 0 ? known : [beginning];
   });
-  await makeScreens(names, (name, text) => writeFiles(SCREENS_FOLDER, new Map([[`${name}.txt`, text]])));
+  await makeScreens(names, (name, text) => writeFiles(PROJECT_ROOT, new Map([[screenFile(name), text]])));
 }
 
 const named = process.argv.slice(2);

@@ -12,6 +12,8 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
+import { SUITE_FOLDERS } from '#grader/catalogue/course-part';
+import { PARTS_FOLDER } from '#grader/catalogue/public-files';
 import { injectMutant } from '#grader/mutants/inject-mutant';
 import { type Mutant, findMutants } from '#grader/mutants/mutants';
 import { decodeEntities } from '#grader/next/markdown';
@@ -19,11 +21,10 @@ import { PROJECT_ROOT } from '#grader/root';
 import { STRICT_VARIABLE } from '#grader/run/explain/omissions';
 import { UsageError } from '#grader/usage-error';
 import { DATA_ID, type FailureReport } from '#harness/report/report-data';
+import { partsNamed } from '#kit/parts';
 import { copyFiles, discardFiles, makeTemporaryFolder, writeFiles } from '#server/system/files';
 import { treeFiles } from '#server/system/list-files';
 import { readMutant } from '#teach/labs/check/mutant-file';
-
-export const SCREENS_FOLDER = join(PROJECT_ROOT, 'tests', 'screens');
 
 interface OwnLab {
   /** The lab's folder, relative to the root of the project. */
@@ -52,12 +53,32 @@ const OWN_LABS: Readonly<Record<string, OwnLab>> = {
 
 const GRADE_OPTIONS = ['--solution', 'mine', '--no-type-check', '--fresh', '--workers', '1'];
 
+/** The screens of own labs. Those of a part, and of its exams, are in the part's folder. */
+const OTHER_SCREENS = 'tests/screens';
+
+function screensFolder(folder: string): string {
+  return `${PARTS_FOLDER}/${folder}/screens`;
+}
+
+/** The file of a screen, as a path from the root of the project. */
+export function screenFile(name: string): string {
+  const [group = '', rest = ''] = name.split('/');
+  if (group in OWN_LABS) return `${OTHER_SCREENS}/${name}.txt`;
+  if (group !== 'exam') return `${screensFolder(group)}/${rest}.txt`;
+  return `${screensFolder(partsNamed(rest)![0]!.folder)}/${name}.txt`;
+}
+
 export function recordedNames(): readonly string[] {
-  return treeFiles(SCREENS_FOLDER, '.').flatMap((path) => (path.endsWith('.txt') ? [path.slice(0, -4)] : []));
+  const namesIn = (folder: string): string[] =>
+    treeFiles(join(PROJECT_ROOT, folder)).flatMap((path) => (path.endsWith('.txt') ? [path.slice(0, -4)] : []));
+  const ofParts = SUITE_FOLDERS.flatMap((folder) =>
+    namesIn(screensFolder(folder)).map((name) => (name.startsWith('exam/') ? name : `${folder}/${name}`)),
+  );
+  return [...ofParts, ...namesIn(OTHER_SCREENS)].sort();
 }
 
 export function recordedScreen(name: string): string {
-  return read(join(SCREENS_FOLDER, `${name}.txt`));
+  return read(join(PROJECT_ROOT, screenFile(name)));
 }
 
 type Take = (name: string, text: string, reports: readonly FailureReport[]) => void;
@@ -150,7 +171,7 @@ function typekv(cwd: string, words: readonly string[]): Promise<string> {
 
 /** The place in a test, without the checkout's folder, and without the line, which each edit of the test would move. */
 function withStablePlace(text: string): string {
-  return text.replace(/^(Test +)(?:.*\/(?=grader\/suites\/))?(.*):\d+$/m, '$1$2:…');
+  return text.replace(/^(Test +)(?:.*\/(?=grader\/parts\/))?(.*):\d+$/m, '$1$2:…');
 }
 
 function read(file: string): string {

@@ -18,7 +18,7 @@ test('a table is readable without the site', () => {
     '\n\n| Title | Points | Seeds | Faults | Property |\n| --- | --- | --- | --- | --- |\n| A get returns',
   );
   expect(page).toContain(
-    '<br>`put-then-get` in `grader/suites/lab1/requests.ts` | 3 | 5 |  | [requests](#requests) |\n',
+    '<br>`put-then-get` in `grader/parts/lab1/tests/requests.ts` | 3 | 5 |  | [requests](#requests) |\n',
   );
   expect(withTables(page)).toBe(page);
 });

@@ -1,7 +1,7 @@
 import { basename, sep } from 'node:path';
 
+import { checkedFunctions, contractsOf } from '#grader/catalogue/contracts';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
-import { checkedFunctions } from '#grader/suites/checked-functions';
 import type { CheckedCalls, PartFolders } from '#grader/worker/task';
 import { type Place, clauseText } from '#harness/report/story/clue';
 import { type RunOptions, runScenario } from '#harness/scenario/run-scenario';
@@ -16,7 +16,6 @@ import { showPath } from '#harness/workers/loader/show-path';
 import { COURSE_PARTS } from '#kit/parts';
 
 import { CalledFunctions } from './called-functions';
-import { CONTRACTS } from './catalogue';
 import { OTHER_FUNCTIONS } from './contract';
 import { HOOKS, type Hooks, type InstrumentOptions, instrument } from './instrument';
 import { type AnyContract, type EndsAt, Monitor } from './monitor';
@@ -179,8 +178,8 @@ export class CheckedSolution {
   }
 
   private contractsFor(folder: string | undefined, file: string): Members {
-    const name = `${folder}/${basename(file).toLowerCase()}`;
-    return (CONTRACTS[name] ?? {}) as Members;
+    const contracts = folder === undefined ? undefined : contractsOf(folder, basename(file).toLowerCase());
+    return (contracts ?? {}) as Members;
   }
 }
 

@@ -7,7 +7,6 @@ import type { RaftState } from '#kit/raft/state';
 import type { Snapshot } from '#kit/wire/raft';
 
 import type { ExamNote } from './contract';
-import { lastPosition } from './lab2a/log-facts';
 import { showPosition } from './show';
 
 /** What is known about a node. A trace may record only some of these fields. */
@@ -48,7 +47,10 @@ export function readCallState(args: readonly unknown[]): CallState {
   const state = args.find((argument) => hasField<RaftState>(argument, 'pendingConfIndex'));
   if (state === undefined) return WITHOUT_NODE;
   const { role, term, log, pendingSnapshot } = state;
-  const { index: lastIndex, term: lastTerm } = lastPosition(log);
+  const { index: lastIndex, term: lastTerm } = log.entries.at(-1) ?? {
+    index: log.snapshotIndex,
+    term: log.snapshotTerm,
+  };
   const ready = args.find((argument) => hasField<Ready>(argument, 'committedEntries'));
   const ofReady = ready === undefined ? [] : [['snapshot of the ready', describe(ready.snapshot)] as const];
   const hasSnapshot = pendingSnapshot !== undefined || ready?.snapshot !== undefined;

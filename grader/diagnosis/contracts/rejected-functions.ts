@@ -1,5 +1,5 @@
 /** Names the functions of the solution that a failed check is about, in a part without contracts. */
-import type { FunctionGroup } from '#grader/suites/checked-functions';
+import type { FunctionGroup } from '#grader/catalogue/part-exports';
 import type { LineClue } from '#harness/report/story/clue';
 import { listed } from '#harness/report/story/from-trace/wording';
 

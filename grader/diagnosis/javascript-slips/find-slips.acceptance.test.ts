@@ -6,8 +6,12 @@ import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 
+import { PARTS_FOLDER } from '#grader/catalogue/public-files';
+import { designsFolder, designsOf } from '#grader/mutants/designs';
+import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { slug } from '#grader/next/slug';
 import { PROJECT_ROOT } from '#grader/root';
+import { PART_FOLDERS } from '#kit/parts';
 
 import { findSlips } from './find-slips';
 import type { Slip } from './slip';
@@ -167,10 +171,19 @@ test('the page has a subsection for each kind of slip, and no other', () => {
   expect(new Set(slips.map(({ anchor }) => anchor))).toEqual(new Set(sections));
 });
 
-test.each(['reference', 'tests/grader/second-solution', 'tests/grader/designs'])('%s has no slip', (name) => {
-  const solution = join(PROJECT_ROOT, name);
+test.each([
+  ['the reference', join(PROJECT_ROOT, 'reference')],
+  ['the second solution', temporarySecondSolution()],
+])('%s has no slip', (_, solution) => {
   const parts = readdirSync(solution).filter((part) => part.startsWith('lab'));
   expect(parts.length).toBeGreaterThan(0);
   const folders = Object.fromEntries(parts.map((part) => [part, join(solution, part)]));
   expect(findSlips(slipSearch(solution, folders))).toEqual([]);
+});
+
+test('no design has a slip', () => {
+  const parts = PART_FOLDERS.filter((part) => designsOf(part).length > 0);
+  expect(parts.length).toBeGreaterThan(0);
+  const folders = Object.fromEntries(parts.map((part) => [part, join(PROJECT_ROOT, designsFolder(part))]));
+  expect(findSlips(slipSearch(join(PROJECT_ROOT, PARTS_FOLDER), folders))).toEqual([]);
 });

@@ -18,7 +18,7 @@ export const GIVEN_FILES = [
   'reference/lab4a/mvcc.ts',
   'cluster/store/store.ts',
   'harness/workers/pool/watchdog.js',
-  'grader/suites/lab1/tests.ts',
+  'grader/parts/lab1/tests/index.ts',
   'grader/run/check-answer.ts',
   'cli/commands/grade.ts',
   'teach/class/results.ts',
@@ -33,7 +33,7 @@ export const GIVEN_FILES = [
 export const OTHER_FILES = [
   'docs/lab1.md',
   'kit/engine.test.ts',
-  'grader/mutants/lab1/store.mutants',
+  'grader/parts/lab1/mutants/store.mutants',
   'tests/grader/requirements.ts',
   'README.md',
   'reports/lab1/put.replay.json',

@@ -1,7 +1,7 @@
 import { EDITION } from '#grader/catalogue/course';
+import { FIRST_TESTS } from '#grader/catalogue/first-tests';
 import { testById } from '#grader/catalogue/suites';
 
-import firstTests from './first-tests.json';
 import type { PlannedTest } from './plan';
 import { chunksOf } from './seed-order';
 
@@ -50,6 +50,6 @@ test('of the first seeds, those run first that find most mistakes in the least t
 });
 
 test('the list of first tests names tests of the catalogue, each once', () => {
-  expect(new Set(firstTests).size).toBe(firstTests.length);
-  expect(firstTests.map((id) => testById(id, EDITION).id)).toEqual(firstTests);
+  expect(new Set(FIRST_TESTS).size).toBe(FIRST_TESTS.length);
+  expect(FIRST_TESTS.map((id) => testById(id, EDITION).id)).toEqual(FIRST_TESTS);
 });

@@ -1,6 +1,6 @@
 /** Tests whose cases fail in different ways. The line that a failure must name has the case's title as its comment. */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { drawnRuns } from '#grader/scenarios/draws';
+import { drawnRuns } from '#grader/parts/scenarios/draws';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';

@@ -49,7 +49,7 @@ const OWN = [
     (name) => `grader/${name}.ts`,
   ),
   ...['catalogue', 'costs', 'diagnosis', 'exam', 'lab', 'next', 'output'].map((name) => `grader/${name}`),
-  ...['result-cache', 'run', 'scenarios', 'suites', 'worker'].map((name) => `grader/${name}`),
+  ...['result-cache', 'run', 'worker'].map((name) => `grader/${name}`),
 ];
 
 /** Node waits forever at its start if it gets only some of its threads. */

@@ -1,4 +1,4 @@
-import { compareFigures, printFigure } from '#grader/catalogue/reference-figures';
+import { compareFigures, printFigure } from '#grader/costs/compare-figures';
 import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 

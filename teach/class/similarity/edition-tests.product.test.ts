@@ -2,9 +2,10 @@
  * Goal: copies of the models of the graded tests are listed, and honest solutions are not.
  * Method: compare the real tests with such copies, and with all correct solutions that TypeKV has.
  */
-import { join } from 'node:path';
+import { resolve } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
+import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { PROJECT_ROOT } from '#grader/root';
 import { PARTS } from '#kit/parts';
 
@@ -14,16 +15,16 @@ import { readCode, readGivenCode, readTestCode } from './read-code';
 const parts = PARTS.map(({ name }) => name);
 const tests = readTestCode(parts);
 
-const HONEST = ['reference', 'tests/grader/second-solution', 'tests/releases/fixtures/second'];
+const HONEST = ['reference', temporarySecondSolution(), 'tests/releases/fixtures/second'];
 const MODELS = [
-  'grader/suites/lab3c/balance-model.ts',
-  'grader/scenarios/mvcc/region-model.ts',
-  'grader/suites/lab4c/recovery-model.ts',
-  'grader/diagnosis/contracts/lab4b/prewrite.ts',
+  'grader/parts/lab3c/tests/balance-model.ts',
+  'grader/parts/scenarios/mvcc/region-model.ts',
+  'grader/parts/lab4c/tests/recovery-model.ts',
+  'grader/parts/lab4b/contracts/prewrite.ts',
 ];
 
 test('only the solutions that contain a model or a contract are listed', () => {
-  const honest = HONEST.map((folder) => [folder, readCode(join(PROJECT_ROOT, folder), parts, EDITION)] as const);
+  const honest = HONEST.map((folder) => [folder, readCode(resolve(PROJECT_ROOT, folder), parts, EDITION)] as const);
   const copies = MODELS.map((file) => [file, new Map([['copy.ts', tests.get(file)!]])] as const);
   const pairs = findSimilar({ submissions: new Map([...honest, ...copies]), given: readGivenCode(), tests });
   const listed = pairs.filter(({ right }) => right === EDITION_TESTS).map(({ left }) => left);

@@ -94,7 +94,7 @@ test('copies of the reference are named as such, and are no pairs', () => {
 });
 
 test('code of the tests is found amid much work of the student, and its copies are no pairs', () => {
-  const tests = new Map([['grader/suites/lab1/model.ts', some.get('lab1/raw-api.ts')!]]);
+  const tests = new Map([['grader/parts/lab1/tests/model.ts', some.get('lab1/raw-api.ts')!]]);
   const copy = (i: number): CodeFiles => mapped(disguised(tests), (text) => `${text}\n${ownFile(i, 20)}`);
   const submissions = new Map([
     ['yan', copy(1)],
@@ -104,8 +104,8 @@ test('code of the tests is found amid much work of the student, and its copies a
   const pairs = findSimilar({ submissions, given, tests });
   expect(new Set(pairs.map(({ left, right, places }) => [left, right, places[0]!.right.file]))).toEqual(
     new Set([
-      ['yan', EDITION_TESTS, 'grader/suites/lab1/model.ts'],
-      ['zoe', EDITION_TESTS, 'grader/suites/lab1/model.ts'],
+      ['yan', EDITION_TESTS, 'grader/parts/lab1/tests/model.ts'],
+      ['zoe', EDITION_TESTS, 'grader/parts/lab1/tests/model.ts'],
     ]),
   );
 });

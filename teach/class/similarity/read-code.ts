@@ -82,8 +82,14 @@ export function readGivenCode(): CodeFiles {
 export function readTestCode(parts: readonly string[]): CodeFiles {
   const labs = PARTS.filter(({ name }) => parts.includes(name)).map(({ lab }) => lab);
   const folders = new Set(PARTS.filter(({ lab }) => labs.includes(lab)).map(({ folder }) => folder));
-  const ofLabs = [...folders].flatMap((folder) => [`grader/suites/${folder}`, `grader/diagnosis/contracts/${folder}`]);
-  return readFolders([...ofLabs, 'grader/scenarios', 'harness/checkers', 'harness/exploration', 'harness/scenario']);
+  const ofLabs = [...folders].flatMap((folder) => [`grader/parts/${folder}/tests`, `grader/parts/${folder}/contracts`]);
+  return readFolders([
+    ...ofLabs,
+    'grader/parts/scenarios',
+    'harness/checkers',
+    'harness/exploration',
+    'harness/scenario',
+  ]);
 }
 
 export function readFolders(folders: readonly string[], root = PROJECT_ROOT): CodeFiles {

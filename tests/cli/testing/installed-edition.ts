@@ -6,7 +6,8 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } fr
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 
-import { DESIGNS_FOLDER, designsOf } from '#grader/mutants/designs';
+import { designFolder, designsOf } from '#grader/mutants/designs';
+import { copySecondSolution } from '#grader/mutants/testing/second-solution';
 import { PROJECT_ROOT } from '#grader/root';
 import { PART_FOLDERS } from '#kit/parts';
 import { sampleCourse, writeCourse } from '#teach/own-tests/testing/sample-course';
@@ -46,16 +47,16 @@ export async function installManager(version: string): Promise<string> {
 }
 
 /**
- * Copies the second solution (`tests/grader/second-solution`) into the project. It was written from the lab pages
+ * Copies the second solution into the project. It was written from the lab pages
  * alone, and differs from the reference solution wherever the pages allow it. A part in which students choose the
  * design gets the first of its other designs.
  */
 export function copySolution(): void {
-  cpSync(join(PROJECT_ROOT, 'tests', 'grader', 'second-solution'), join(project.path, 'labs'), { recursive: true });
+  copySecondSolution(join(project.path, 'labs'));
   for (const folder of PART_FOLDERS) {
     const [design] = designsOf(folder);
     if (design !== undefined)
-      cpSync(join(PROJECT_ROOT, DESIGNS_FOLDER, design), join(project.path, 'labs', folder), { recursive: true });
+      cpSync(join(PROJECT_ROOT, designFolder(design)), join(project.path, 'labs', folder), { recursive: true });
   }
 }
 

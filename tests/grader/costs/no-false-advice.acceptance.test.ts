@@ -7,6 +7,7 @@ import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import type { CostUnit } from '#grader/costs/units';
+import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
@@ -61,7 +62,7 @@ async function expectOnlyTrueAdvice(solution: string, folders: PartFolders, part
 
 const SOLUTIONS = [
   ['reference', join(PROJECT_ROOT, 'reference')],
-  ['second solution', join(PROJECT_ROOT, 'tests/grader/second-solution')],
+  ['second solution', temporarySecondSolution()],
   ['released reference', RELEASED_SOLUTION],
 ];
 

@@ -1,4 +1,8 @@
-import { type RequestName, type TransactionRequests, loadHandler } from '#grader/scenarios/mvcc/transaction-requests';
+import {
+  type RequestName,
+  type TransactionRequests,
+  loadHandler,
+} from '#grader/parts/scenarios/mvcc/transaction-requests';
 import type { ActorState, Cell } from '#harness/report/story/story';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { bytesOf, textOf } from '#kit/bytes';

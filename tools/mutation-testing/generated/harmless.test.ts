@@ -14,7 +14,7 @@ test('a reason may have several lines, and covers the names up to the next empty
 test('a name that is not generated, or has no reason, is reported with its line', () => {
   const listed = parseHarmless(PART, '# A reason.\na\ngone\n\nb\n');
   expect(harmlessProblems(listed, [{ id: 'lab2ab/a' }, { id: 'lab2ab/b' }])).toEqual([
-    'grader/mutants/lab2a/lab2ab.harmless:3: no mutant lab2ab/gone is generated. Remove the name, or correct it.',
-    'grader/mutants/lab2a/lab2ab.harmless:5: lab2ab/b has no reason. Write it above the name, after a #.',
+    'grader/parts/lab2a/mutants/lab2ab.harmless:3: no mutant lab2ab/gone is generated. Remove the name, or correct it.',
+    'grader/parts/lab2a/mutants/lab2ab.harmless:5: lab2ab/b has no reason. Write it above the name, after a #.',
   ]);
 });

@@ -1,13 +1,13 @@
 /**
  * Reads the lists of the generated mutants that no test has to kill. Each part has one, such as
- * `grader/mutants/lab2a/lab2ab.harmless`. An empty line ends a group:
+ * `grader/parts/lab2a/mutants/lab2ab.harmless`. An empty line ends a group:
  *
  *     # The reason, in one or more lines.
  *     sendAppend-drop-commit
  *     sendAppend-cut-commit
  */
 import { readFiles } from '#grader/mutants/files';
-import { type Mutant, ZOO_FOLDER } from '#grader/mutants/mutants';
+import { type Mutant, mutantsFolder } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
 import type { Part } from '#kit/parts';
 
@@ -21,7 +21,7 @@ export interface Harmless {
 }
 
 export function harmlessFile({ name, folder }: Pick<Part, 'name' | 'folder'>): string {
-  return `${ZOO_FOLDER}/${folder}/${name}.harmless`;
+  return `${mutantsFolder(folder)}/${name}.harmless`;
 }
 
 export function readHarmless(parts: readonly Pick<Part, 'name' | 'folder'>[]): Harmless[] {

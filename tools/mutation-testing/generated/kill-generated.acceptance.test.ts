@@ -45,5 +45,5 @@ test('a mutant that does not load is broken, and a killed one must not be listed
   }
   expect(results).toMatchObject([{ caught: true }, { caught: false, broken: 'It does not load.' }]);
   expect(isUnexpected(results[0]!)).toBe(true);
-  expect(printGenerated(results, 0)).toContain('Remove it from grader/mutants/lab4a/lab4a.harmless.');
+  expect(printGenerated(results, 0)).toContain('Remove it from grader/parts/lab4a/mutants/lab4a.harmless.');
 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { bundleAll } from '#browser/build/bundle';
 import { DEBUGGER_ENTRY_POINTS } from '#browser/build/debugger-programs';
 import { PLAYGROUND_FOLDER as FOLDER } from '#cli/docs/playground-data';
+import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
 import { withLicences } from '#grader/output/licence-notices';
 import { PROJECT_ROOT } from '#grader/root';
 import { BUNDLE_OPTIONS } from '#harness/report/html/page';
@@ -17,18 +18,28 @@ import { FREE_PLAY, REPORT_FRAME } from './playground-page';
 /** The compiler is added as it is installed: bundling it takes seconds, and would add a megabyte to the package. */
 const SCRIPTS: BundleOptions = { ...BUNDLE_OPTIONS, external: ['typescript'] };
 
+/** The page shows the figures of the reference, but cannot load them from the folders of the parts. */
+const FIGURES = {
+  'grader/catalogue/reference-figures.ts': `export const REFERENCE_FIGURES = ${JSON.stringify(REFERENCE_FIGURES)};`,
+};
+
 /**
  * The programs and styles of the playground, by their paths in the site. They are the same in every edition.
  * `withPlaygroundData` adds the code and the pages on which they work.
  */
 export async function playgroundAssets(): Promise<ReadonlyMap<string, string>> {
   const [[page, report, types, freePlay], [program]] = await Promise.all([
-    cachedBundles(PROJECT_ROOT, SCRIPTS, [
-      'browser/playground/page/main.ts',
-      'browser/playground/report/main.ts',
-      'browser/playground/types/worker.ts',
-      'browser/playground/page/free-play.ts',
-    ]).then((bundles) => bundles.map(({ code, inputs }) => withLicences(code, inputs))),
+    cachedBundles(
+      PROJECT_ROOT,
+      SCRIPTS,
+      [
+        'browser/playground/page/main.ts',
+        'browser/playground/report/main.ts',
+        'browser/playground/types/worker.ts',
+        'browser/playground/page/free-play.ts',
+      ],
+      FIGURES,
+    ).then((bundles) => bundles.map(({ code, inputs }) => withLicences(code, inputs))),
     // The playground needs the debugger, too. It has mostly the same files, so this build puts it into the cache.
     bundleAll(['browser/playground/program/program.ts', ...DEBUGGER_ENTRY_POINTS]),
   ]);

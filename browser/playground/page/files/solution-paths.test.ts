@@ -43,7 +43,7 @@ test('the parts are found in labs/, in a folder around it, and in an archive wit
 
 test('of a checkout, only labs/ is taken', () => {
   const checkout = [
-    'grader/suites/lab1/tests.ts',
+    'grader/parts/lab1/tests/index.ts',
     'reference/lab1/raw-api.ts',
     'labs/lab1/raw-api.ts',
     'labs/lab2a/log.ts',

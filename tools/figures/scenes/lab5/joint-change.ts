@@ -1,4 +1,4 @@
-import { LEAVE, add, changeOf, learn, remove } from '#grader/suites/lab5c/joint-changes';
+import { LEAVE, add, changeOf, learn, remove } from '#grader/parts/lab5c/tests/joint-changes';
 import type { Cell } from '#harness/report/story/story';
 import { textOf } from '#kit/bytes';
 import { ConfChangeTransition, ConfChangeV2, type ConfStateV2, type Entry, EntryType } from '#kit/wire/raft';

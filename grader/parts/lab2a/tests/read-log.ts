@@ -1,0 +1,88 @@
+import { check, checkSame } from '#harness/scenario/check';
+import { hasWrongEntry } from '#harness/checkers/raft/harm';
+import { copyBytes, printBytes } from '#kit/bytes';
+import { type Entry, EntryType, MessageType } from '#kit/wire/raft';
+import { heartbeat } from '#grader/parts/scenarios/raft/fake-messages';
+import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
+import { ScriptedMember } from '#grader/parts/scenarios/raft/scripted-member';
+
+import type { Position } from './log-settings';
+
+/** More than enough heartbeats to send any log of a test. */
+const HEARTBEATS_MAX = 60;
+
+/**
+ * Reads a node's log through its messages: makes it the leader of new members with empty logs, and collects its
+ * appends. The no-op entry of the new term is omitted. Afterwards the node must not be used in its old group.
+ */
+export async function readLog(group: ScriptedGroup, id: number): Promise<readonly Entry[]> {
+  const { lastIndex, term } = group.status(id);
+  const readers = new ScriptedGroup(group.context, [group.member(id), ...(await newMembers(group, id))]);
+  // Make the node a follower first. As a leader it would keep its replication progress for the old members.
+  const [, other] = readers.ids;
+  readers.step(id, heartbeat({ from: other!, to: id, term: term + 1 }));
+  readers.takeInFlight();
+  await readers.elect(id);
+  const ticksMax = HEARTBEATS_MAX * group.heartbeatTicks;
+  for (let tick = 0; tick < ticksMax; tick++) {
+    const entries = entriesSent(readers, id, lastIndex);
+    if (entries.length === lastIndex && !entries.includes(undefined)) return entries as Entry[];
+    await readers.run(1, [id]);
+  }
+  check(
+    false,
+    'backtracking',
+    () =>
+      `Expected node ${id} to send all entries up to ${lastIndex} to members with empty logs, found some missing ` +
+      `after ${ticksMax} ticks.`,
+  );
+}
+
+async function newMembers(group: ScriptedGroup, id: number): Promise<ScriptedMember[]> {
+  const fresh: ScriptedMember[] = [];
+  for (const other of group.ids) {
+    if (other !== id) fresh.push(await ScriptedMember.start(group.context, { ...group.member(id).config, id: other }));
+  }
+  return fresh;
+}
+
+function entriesSent(group: ScriptedGroup, id: number, lastIndex: number): (Entry | undefined)[] {
+  const entries: (Entry | undefined)[] = Array.from({ length: lastIndex }, () => undefined);
+  for (const message of group.sent) {
+    if (message.msgType !== MessageType.MsgAppend || message.from !== id) continue;
+    for (const entry of message.entries) if (entry.index <= lastIndex) entries[entry.index - 1] = entry;
+  }
+  return entries;
+}
+
+export function printPosition({ index, term }: Position): string {
+  return `${index}@${term}`;
+}
+
+/** Formats an entry's index, term and data, and its type unless that is the normal one: `3@2 "x"`. */
+export function printEntry({ index, term, data, entryType }: Entry): string {
+  const type = entryType === EntryType.EntryNormal ? '' : ` (${EntryType[entryType] ?? `type ${entryType}`})`;
+  return `${index}@${term} ${printBytes(data)}${type}`;
+}
+
+export function printEntries(entries: readonly Entry[]): string {
+  return entries.map(printEntry).join(' ') || 'none';
+}
+
+/** Copies the entries and their data, so that a solution cannot change what a test expects. */
+export function copyEntries(entries: readonly Entry[]): Entry[] {
+  return entries.map((entry) => ({ ...entry, data: copyBytes(entry.data) }));
+}
+
+/** Checks that two logs are equal. */
+export function checkSameLog(actual: readonly Entry[], expected: readonly Entry[], whose: string): void {
+  for (let i = 0; i < Math.max(actual.length, expected.length); i++) {
+    checkSame<Entry | undefined>(actual[i], expected[i], 'log matching', {
+      print: (entry) => (entry === undefined ? 'no entry' : printEntry(entry)),
+      message: (wanted, found) =>
+        `${whose}: expected ${wanted} at index ${(expected[i] ?? actual[i]!).index}, found ${found}.`,
+      // A shorter log may only be late.
+      about: () => ({ unsafe: hasWrongEntry(actual, expected) }),
+    });
+  }
+}

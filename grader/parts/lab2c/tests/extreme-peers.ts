@@ -1,0 +1,216 @@
+/** Compaction and installation at the limits: very many items, extreme keys, and numbers that are 2³² apart. */
+import { nearValues } from '#grader/parts/scenarios/near-duplicates';
+import type { Peer } from '#cluster/store/peer';
+import { MODULUS } from '#grader/parts/scenarios/raft/extremes';
+import { checkScan } from '#grader/parts/scenarios/store/check-scan';
+import { MIB, extremeKeys, itemCount, largeEntry, numberedEntries } from '#grader/parts/scenarios/store/extreme-data';
+import { FakeCallback, ONE_ANSWER } from '#grader/parts/scenarios/store/fake-callback';
+import { readData, readEngine } from '#grader/parts/scenarios/store/read-disk';
+import type { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
+import type { Position } from '#grader/parts/lab2a/tests/log-settings';
+import { checkEqual } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { NodeCode } from '#harness/scenario/node-code';
+import { EMPTY_BYTES, bytesOf, concatBytes, printBytes } from '#kit/bytes';
+import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
+import type { WriteOperation } from '#kit/engine';
+import { quantity } from '#kit/quantity';
+import { makeEntry } from '#kit/raft/message';
+import { contains } from '#kit/store/key-range';
+import { putApplyState, putEntry, putRaftState, putRegion } from '#kit/store/records';
+import { type SnapshotEntry, encodeSnapshotEntries, encodeSnapshotRegion, rangeOf } from '#kit/store/snapshot-data';
+import type { Region } from '#kit/wire/meta';
+
+import { createPeer, engineWith, loadPeer } from './load-peer';
+import { checkData, checkInstalled, checkRecords, readRecords } from './peer-records';
+import { restoreRaft } from './snapshots-to-install';
+import { REGION } from './store-disk';
+
+const INSTALLING = 'installing a snapshot';
+
+interface Content {
+  readonly region?: Region;
+  /** The number of entries, from index `MODULUS + 2` on. All have term 1 and are applied. */
+  readonly length: number;
+  /** The data of the first entry. */
+  readonly command?: Uint8Array;
+  readonly data?: readonly SnapshotEntry[];
+  /** The term of one more entry, which is not committed. Default: there is none. */
+  readonly tailTerm?: number;
+}
+
+interface Loaded {
+  readonly engine: RecordedEngine;
+  readonly peer: Peer;
+}
+
+async function load(code: NodeCode, content: Content): Promise<Loaded> {
+  const { region = REGION, length, command, data = [], tailTerm } = content;
+  const applied = MODULUS + 1 + length;
+  const tail = tailTerm === undefined ? [] : [makeEntry(tailTerm, applied + 1)];
+  const hardState = { term: tailTerm ?? MODULUS + 1, vote: 2, commit: applied };
+  const engine = await engineWith([
+    putRegion(region),
+    putRaftState(1, { hardState, lastIndex: applied + tail.length, lastTerm: tailTerm ?? 1 }),
+    putApplyState(1, { appliedIndex: applied, truncatedIndex: MODULUS + 1, truncatedTerm: 1 }),
+    ...Array.from({ length }, (_, i) => putEntry(1, makeEntry(1, MODULUS + 2 + i, i === 0 ? command : undefined))),
+    ...tail.map((entry) => putEntry(1, entry)),
+    ...data.map((entry) => ({ type: 'put' as const, ...entry })),
+  ]);
+  return { engine, peer: await loadPeer(code, engine.view()) };
+}
+
+/** Applies a command to a log of `length` entries, of which the first `discarded` must be gone afterwards. */
+async function compact(code: NodeCode, content: Content, compactIndex: number, discarded: number): Promise<void> {
+  const { engine, peer } = await load(code, content);
+  const { region, raftState } = peer;
+  const applyState = { ...peer.applyState, truncatedIndex: MODULUS + 1 + discarded };
+  const batch: WriteOperation[] = [];
+  code.load('#labs/lab2c/compact-log').applyCompactLog(peer, { compactIndex, compactTerm: 1 }, batch);
+  await engine.write([...batch, putApplyState(1, peer.applyState)], { sync: false });
+  const { truncatedIndex, appliedIndex } = applyState;
+  const entries = Array.from({ length: content.length - discarded }, (_, i) => makeEntry(1, truncatedIndex + 1 + i));
+  if (content.tailTerm !== undefined) entries.push(makeEntry(content.tailTerm, appliedIndex + 1));
+  const what =
+    `A log has the applied entries ${MODULUS + 2} to ${appliedIndex}, and a command says to discard the entries ` +
+    `up to ${compactIndex}. Expected`;
+  const found = readRecords(await readEngine(engine), 1);
+  checkRecords(found, { region, raftState, applyState, entries }, 'compaction', (name) => `${what} ${name} on disk`);
+  checkEqual(peer.raft.inspect().log.snapshotIndex, truncatedIndex, 'compaction', `${what} the log in memory after`);
+}
+
+/** The command is out of date. In its low 32 bits, it names an entry that could be discarded. */
+export async function ignoresDistantCommand(code: NodeCode): Promise<void> {
+  await compact(code.fresh(), { length: 4 }, 3, 0);
+}
+
+/** All applied entries are discarded, and the entry after them has another term. */
+export async function compactsBeforeLaterTerm(code: NodeCode): Promise<void> {
+  await compact(code.fresh(), { length: 4, tailTerm: MODULUS + 2 }, MODULUS + 5, 4);
+}
+
+export async function compactsMany(context: ScenarioContext, code: NodeCode): Promise<void> {
+  const count = itemCount(context);
+  await compact(
+    code.fresh(),
+    { length: count + 2, command: largeEntry('', 4 * MIB).value },
+    MODULUS + 1 + count,
+    count,
+  );
+}
+
+/** In their low 32 bits, its index and its term are those of an entry in the log. */
+const SNAPSHOT: Position = { index: 2 * MODULUS + 2, term: MODULUS + 1 };
+
+async function install(
+  { engine, peer }: Loaded,
+  region: Region,
+  entries: readonly SnapshotEntry[],
+  what: string,
+): ReturnType<typeof readEngine> {
+  const before = { region: peer.region, raftState: peer.raftState, applyState: peer.applyState };
+  const data = concatBytes(encodeSnapshotRegion(region), encodeSnapshotEntries(entries));
+  const [batch, writes] = [[] as WriteOperation[], engine.writes.length];
+  await peer.installSnapshot(restoreRaft(peer, SNAPSHOT, region, data), batch);
+  checkEqual(engine.writes.length - writes, 0, INSTALLING, `${what}. Expected as the number of its own writes`);
+  checkEqual(engine.openReaders, 0, INSTALLING, `${what}. Expected as the number of open readers`);
+  await engine.write(batch, { sync: true });
+  const tree = await readEngine(engine);
+  // The commit index may be the old one or the snapshot's.
+  checkInstalled(tree, peer, { before, snapshot: SNAPSHOT, region }, what);
+  return tree;
+}
+
+/** The bounds and the keys are extreme. The snapshot has every second key of the region, and then the others. */
+export async function installsExtremeKeys(code: NodeCode): Promise<void> {
+  const keys = extremeKeys();
+  const inAll = (some: readonly Uint8Array[], value: string): SnapshotEntry[] =>
+    DATA_COLUMN_FAMILIES.flatMap((cf) => some.map((key) => ({ cf, key, value: bytesOf(value) })));
+  const ranges = [
+    [EMPTY_BYTES, EMPTY_BYTES],
+    [EMPTY_BYTES, keys[1]!],
+    [keys[1]!, keys.at(-1)!],
+    [keys.at(-1)!, EMPTY_BYTES],
+  ] as const;
+  for (const [startKey, endKey] of ranges)
+    for (const parity of [0, 1]) {
+      const region = { ...REGION, startKey, endKey };
+      const inside = keys.filter((key) => contains(rangeOf(region), key));
+      const entries = inAll(
+        inside.filter((_, i) => i % 2 === parity),
+        'new',
+      );
+      const end = endKey.length === 0 ? 'without an end' : `to ${printBytes(endKey)}`;
+      const what = `A snapshot was installed in a region with the keys from ${printBytes(startKey)} ${end}`;
+      const loaded = await load(code.fresh(), { region, length: 1, data: inAll(keys, 'old') });
+      const outside = keys.filter((key) => !inside.includes(key));
+      checkData(await install(loaded, region, entries, what), [...inAll(outside, 'old'), ...entries], what, region);
+    }
+  const engine = await engineWith([]);
+  const created = { engine, peer: createPeer(code.fresh(), engine.view(), REGION) };
+  const [whole, entries] = [{ ...REGION, startKey: EMPTY_BYTES, endKey: EMPTY_BYTES }, inAll(keys, 'new')];
+  const what = 'A snapshot of a region with all keys was installed on a peer with an empty range';
+  checkData(await install(created, whole, entries, what), entries, what, whole);
+}
+
+/** The first snapshot of a new peer. The store also has a key of the next region. */
+export async function installsOnNewPeer(code: NodeCode): Promise<void> {
+  const neighbour = { cf: 'default', key: REGION.endKey, value: bytesOf('old') };
+  const own = { cf: 'default', key: REGION.startKey, value: bytesOf('new') };
+  const engine = await engineWith([{ type: 'put', ...neighbour }]);
+  const peer = createPeer(code, engine.view(), REGION);
+  const what = 'A snapshot was installed on a new peer, which had no records, and whose region had no peers';
+  checkData(await install({ engine, peer }, REGION, [own], what), [own, neighbour], what, REGION);
+}
+
+/** The old data, the new data, the log and the proposals each have thousands of items. */
+export async function installsMany(context: ScenarioContext, code: NodeCode): Promise<void> {
+  const count = itemCount(context);
+  const dataOf = (prefix: string, large: number): SnapshotEntry[] =>
+    [largeEntry(prefix, large), ...numberedEntries(prefix, count)].map((entry) => ({ cf: 'lock', ...entry }));
+  // Every second key is a prefix of the next one. Code that deletes in pages must not skip the longer key.
+  const data = dataOf('c', 4 * MIB + 1).map((entry, i, all) =>
+    i > 0 && i % 2 === 0 ? { ...entry, key: concatBytes(all[i - 1]!.key, Uint8Array.of(0)) } : entry,
+  );
+  const loaded = await load(code.fresh(), { length: count, data });
+  const { peer } = loaded;
+  // One half is just beyond the log, and the other half just beyond the snapshot.
+  const [covered, waiting] = [peer.raftState.lastIndex, SNAPSHOT.index].map((last) =>
+    Array.from({ length: count }, (_, i) => {
+      const callback = new FakeCallback(`the command that was proposed as ${last + 1 + i}@${SNAPSHOT.term}`);
+      peer.proposals.push({ index: last + 1 + i, term: SNAPSHOT.term, callback: callback.view() });
+      return callback;
+    }),
+  );
+  const entries = dataOf('d', 4 * MIB + 2);
+  const what = `A snapshot with ${count + 1} keys and 4 MiB replaced as much data and a long log`;
+  const tree = await install(loaded, REGION, entries, what);
+  checkScan(readData(tree), entries, INSTALLING, `${what}. The data on disk`);
+  for (const callback of covered!) callback.expectUnknown('the snapshot may include the command');
+  for (const callback of waiting!) callback.expectNothingYet('its entry comes after the snapshot');
+  checkEqual(peer.proposals.length, count, ONE_ANSWER, `${what}. Expected as the length of peer.proposals`);
+}
+
+/** As in figure 8 of the Raft paper, the entry that is replaced has a later term than the committed ones. */
+export async function replacesLaterTerm(code: NodeCode): Promise<void> {
+  const loaded = await load(code.fresh(), { length: 1, tailTerm: SNAPSHOT.term + 1 });
+  await install(loaded, REGION, [], 'A snapshot replaced a log whose last entry has a later term than the snapshot');
+}
+
+/** Each value is the same as before or differs in a single byte. The region hardly differs either. */
+export async function installsNearDuplicates(code: NodeCode): Promise<void> {
+  const { version, confVer } = REGION.regionEpoch!;
+  for (const [length, change] of [
+    [MIB + 1, {}],
+    [5_000, { endKey: bytesOf('l'), regionEpoch: { version: Number.MAX_SAFE_INTEGER, confVer } }],
+    [100, { regionEpoch: { version, confVer: Number.MAX_SAFE_INTEGER } }],
+  ] as const) {
+    const values = nearValues(length).map((value) => ({ cf: 'lock', value }));
+    const withKeys = (some: typeof values): SnapshotEntry[] =>
+      some.map((entry, i) => ({ ...entry, key: bytesOf(`c${i}`) }));
+    const [data, entries] = [withKeys(values.slice(0, -1)), withKeys(values.slice(1))];
+    const what = `A snapshot was installed whose values of ${quantity(length, 'byte')} resemble the old ones`;
+    const tree = await install(await load(code.fresh(), { length: 1, data }), { ...REGION, ...change }, entries, what);
+    checkScan(readData(tree), entries, INSTALLING, `${what}. The data on disk`);
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Goal: a region can have more keys than a call can have arguments, so `batch.push(...operations)` overflows the stack.
+ * Method: a snapshot with that many keys replaces as many old ones. A real engine would need seconds for them, so the
+ * old keys are computed, and the operations of the batch are only counted.
+ */
+import { check } from '#harness/scenario/check';
+import type { NodeCode } from '#harness/scenario/node-code';
+import { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
+import { EMPTY_BYTES, compareBytes, concatBytes, equalBytes } from '#kit/bytes';
+import type { IteratorRange, WriteOperation } from '#kit/engine';
+import { CheckedEngine } from '#kit/engines/checked-engine';
+import type { BackendCursor, BackendView } from '#kit/engines/engine-backend';
+import { encodeSnapshotEntries, encodeSnapshotRegion } from '#kit/store/snapshot-data';
+
+import { engineWith, loadPeer } from './load-peer';
+import { diskBefore, restoreRaft } from './snapshots-to-install';
+import { REGION } from './store-disk';
+
+/** The stack of Node.js has room for about 125,000 arguments. */
+const KEYS = 130_000;
+const CF = 'default';
+
+export async function installsHugeRegion(code: NodeCode): Promise<void> {
+  const fresh = code.fresh();
+  const peer = await loadPeer(fresh, (await engineWith(diskBefore())).view());
+  const engine = new RecordedEngine(new CheckedEngine({ open() {}, write() {}, view: () => OLD_DATA, close() {} }));
+  await engine.open();
+  const snapshot = restoreRaft(peer, { index: 20, term: 4 }, REGION, snapshotData());
+  const batch: WriteOperation[] = [];
+  await fresh.load('#labs/lab2c/install-snapshot').installSnapshot(engine.view(), peer, snapshot, batch);
+  for (const type of ['delete', 'put']) {
+    const { length } = batch.filter((operation) => operation.cf === CF && operation.type === type);
+    const message = (): string =>
+      `A snapshot with ${KEYS} keys replaced as many other keys. Expected ${KEYS} ${type}s of data, found ${length}.`;
+    check(length >= KEYS, 'installing a snapshot', message);
+  }
+}
+
+/** The keys end with their number, in three bytes. The old ones begin with "c", and the new ones with "d". */
+function numberedKey(letter: 'c' | 'd', number: number): Uint8Array {
+  return new Uint8Array([letter.charCodeAt(0), number >> 16, number >> 8, number]);
+}
+
+/** Encoding is slow, so one encoded entry is repeated. Its value is empty, so it ends with its key. */
+function snapshotData(): Uint8Array {
+  const entry = encodeSnapshotEntries([{ cf: CF, key: numberedKey('d', 0), value: EMPTY_BYTES }]);
+  const entries = new Uint8Array(KEYS * entry.length);
+  for (let i = 0; i < KEYS; i++) {
+    entries.set(entry, i * entry.length);
+    entries.set(numberedKey('d', i), (i + 1) * entry.length - 4);
+  }
+  return concatBytes(encodeSnapshotRegion(REGION), entries);
+}
+
+const OLD_DATA: BackendView = {
+  get(cf, key) {
+    const number = oldKeysBefore(key);
+    return cf === CF && number < KEYS && equalBytes(key, numberedKey('c', number)) ? EMPTY_BYTES : undefined;
+  },
+  cursor: (cf, range) => (cf === CF ? oldKeysIn(range) : { next: () => undefined, close() {} }),
+  close() {},
+};
+
+function oldKeysIn({ start, end, isDescending }: IteratorRange): BackendCursor {
+  let [low, high] = [oldKeysBefore(start ?? EMPTY_BYTES), end === undefined ? KEYS : oldKeysBefore(end)];
+  return {
+    next() {
+      if (low >= high) return undefined;
+      return { key: numberedKey('c', isDescending ? --high : low++), value: EMPTY_BYTES };
+    },
+    close() {},
+  };
+}
+
+function oldKeysBefore(key: Uint8Array): number {
+  let [low, high] = [0, KEYS];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (compareBytes(numberedKey('c', middle), key) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -1,0 +1,95 @@
+import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
+import { compareValues } from '#harness/checkers/compare';
+import { equalValues, printBoth } from '#harness/checkers/difference';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { NodeCode } from '#harness/scenario/node-code';
+import type { Property } from '#harness/verdict/property';
+import type { SubjectNotes } from '#harness/scenario/subject-notes';
+import type { BalanceInput, BalanceStore, RegionMove } from '#kit/scheduler/balance';
+import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-info';
+import { describeInput, describeMove, indented } from '#grader/parts/scenarios/describe';
+import { share } from '#harness/simulation/own-data';
+import { returns } from '#harness/trace/facts';
+
+import { bestMove, whyForbidden } from './balance-model';
+
+/** Calls the solution's balancer with test inputs, and checks its decisions. */
+export class BalanceDecisions {
+  private constructor(
+    private code: NodeCode,
+    private readonly notes: SubjectNotes,
+  ) {}
+
+  static async start(context: ScenarioContext): Promise<BalanceDecisions> {
+    const code = await loadCode(context);
+    return new BalanceDecisions(code, code.subject('scheduler'));
+  }
+
+  /** Returns the solution's move for a new cluster, and checks that the solution has not modified the input. */
+  decide(input: BalanceInput): RegionMove | undefined {
+    this.code = this.code.fresh();
+    return this.decideNext(input);
+  }
+
+  /** Like `decide`, but for a later state of the same cluster, so the modules keep their variables. */
+  decideNext(input: BalanceInput): RegionMove | undefined {
+    this.notes.call(
+      () => `balanceRegion of ${describeInput(input)}`,
+      () => ({ method: 'balanceRegion' }),
+    );
+    const checkBytes = share({ input });
+    const move = this.code.load('#labs/lab3c/balance-region').balanceRegion(input) ?? undefined;
+    this.notes.result(() => returns(describeMove(move)));
+    checkBytes('balanceRegion');
+    return move && moveOf(move.regionId, move.fromStore, move.toStore);
+  }
+
+  /**
+   * Expects this move, or one that is equally good: with another store of the same size, or another region whose peer
+   * has the same role. `undefined` expects no move.
+   */
+  expectMove(input: BalanceInput, expected: RegionMove | undefined, property: Property, why: string): void {
+    const move = this.decide(input);
+    const [wanted, found] = printBoth(expected, move, describeMove);
+    const forbidden = move && whyForbidden(input, move);
+    check(
+      forbidden === undefined,
+      forbidden?.property ?? property,
+      () =>
+        `${why}. Expected ${wanted}, found ${found}, although ${forbidden!.why}. The input:\n` +
+        `${indented(describeInput(input))}`,
+      () => ({ comparison: compareValues(wanted, found, 'move') }),
+    );
+    check(
+      equalValues(expected, move) || (move !== undefined && equalValues(bestMove(input, move), move)),
+      property,
+      () => `${why}. Expected ${wanted}, found ${found}. The input:\n${indented(describeInput(input))}`,
+      () => ({ comparison: compareValues(wanted, found, 'move') }),
+    );
+  }
+}
+
+/**
+ * Creates stores 1, 2, … with these sizes.
+ * @param notUp the ids of the stores that are not up
+ */
+export function storesOf(sizes: readonly number[], notUp: readonly number[] = []): readonly BalanceStore[] {
+  return sizes.map((size, i) => ({ id: i + 1, size, isUp: !notUp.includes(i + 1) }));
+}
+
+/** Regions without a range get consecutive ranges. */
+export function inputOf(stores: readonly BalanceStore[], ...regions: readonly SampleOptions[]): BalanceInput {
+  const infos = regions.map((options, i) => sampleInfo({ range: rangeAt(i, regions.length), ...options }));
+  return { stores, regions: infos, maxReplicas: 3 };
+}
+
+/** One of `count` ranges that together cover all keys. */
+export function rangeAt(position: number, count: number): readonly [string, string] {
+  const bound = (i: number): string => (i === 0 || i === count ? '' : String(i).padStart(5, '0'));
+  return [bound(position), bound(position + 1)];
+}
+
+export function moveOf(regionId: number, fromStore: number, toStore: number): RegionMove {
+  return { regionId, fromStore, toStore };
+}

@@ -1,0 +1,121 @@
+/** Cases with extreme keys, and with thousands of keys or records. */
+import {
+  COMMIT,
+  EARLIER,
+  FIRST_CHANGES,
+  type KeyChange,
+  LATER,
+  START,
+  commitsOf,
+  lockFor,
+  locksOf,
+  nearVersions,
+  valuesOf,
+} from '#grader/parts/scenarios/mvcc/extreme-data';
+import { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
+import {
+  committed,
+  committedPut,
+  lockedBy,
+  removedValue,
+  rolledBack,
+  storedValue,
+  unlocked,
+} from '#grader/parts/scenarios/mvcc/records';
+import { isSameWrite } from '#harness/checkers/store/compare-data';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { WriteOperation } from '#kit/engine';
+import { MAX_TIMESTAMP } from '#kit/mvcc/keys';
+import { WriteKind } from '#kit/mvcc/write';
+
+import { expectBatch } from './expect-batch';
+import { losesPut } from './harm';
+import { ScriptedTransaction } from './scripted-transaction';
+
+/** Calls each function that writes for each key, all with one batch. A report would be too long with these calls. */
+export async function writesEveryKey(context: ScenarioContext, changes: readonly KeyChange[]): Promise<void> {
+  const region = await MvccRegion.start(context);
+  const [functions, transaction] = [region.load('#labs/lab4a/mvcc'), region.transaction(START)];
+  const expected: WriteOperation[] = [];
+  for (const change of changes) {
+    const { key, value, kind } = change;
+    const lock = lockFor(changes, change);
+    expected.push(storedValue(key, value, START), lockedBy(key, START, lock), committed(key, kind, START, COMMIT));
+    expected.push(removedValue(key, START), unlocked(key));
+    functions.putValue(transaction, key, value.slice());
+    functions.putLock(transaction, key, lock);
+    functions.putWrite(transaction, key, COMMIT, { kind, startTimestamp: START });
+    functions.deleteValue(transaction, key);
+    functions.deleteLock(transaction, key);
+  }
+  const { batch, reader } = transaction;
+  const calls = `putValue, putLock, putWrite, deleteValue and deleteLock were called for ${changes.length} keys`;
+  const wrong = expected.findIndex((operation, i) => batch[i] === undefined || !isSameWrite(operation, batch[i]));
+  const at = wrong < 0 ? expected.length : wrong;
+  const when = `${calls}. Only the operation at position ${at} of the batch is shown`;
+  expectBatch(batch.slice(at, at + 1), expected.slice(at, at + 1), 'batch of a request', when, () =>
+    losesPut(expected, batch),
+  );
+  reader.close();
+}
+
+/** Calls each function that reads for each key. The results must still be right after the last call. */
+export async function readsEveryKey(context: ScenarioContext, all: readonly KeyChange[]): Promise<void> {
+  const changes = all.slice(0, FIRST_CHANGES);
+  const region = await MvccRegion.start(context, [
+    ...valuesOf(changes),
+    ...commitsOf(changes),
+    ...locksOf(changes, LATER),
+  ]);
+  const [earlier, writer, reader] = [
+    new ScriptedTransaction(region, EARLIER),
+    new ScriptedTransaction(region, START),
+    new ScriptedTransaction(region, COMMIT),
+  ];
+  for (const change of changes) {
+    const { key, value, kind } = change;
+    const write = { kind, startTimestamp: START, commitTimestamp: COMMIT };
+    await reader.expectValue(key, kind === WriteKind.Put ? value : undefined);
+    await reader.expectLock(key, lockFor(changes, change, LATER));
+    await writer.expectCurrentWrite(key, write);
+    await writer.expectMostRecentWrite(key, write);
+  }
+  // `START` is before the commit, so it sees no value. `EARLIER` has written nothing.
+  for (const { key } of changes.slice(0, 20)) {
+    await writer.expectValue(key, undefined);
+    await earlier.expectCurrentWrite(key, undefined);
+  }
+  for (const transaction of [earlier, writer, reader]) transaction.end();
+}
+
+/** The only version of a key is older than thousands of other records. */
+export async function longHistory(context: ScenarioContext): Promise<void> {
+  const newer = Array.from({ length: context.inputs.size('many records', 4_200) }, (_, i) => {
+    const start = BigInt(100 + 2 * i);
+    return i % 2 === 0 ? rolledBack('k', start) : committed('k', WriteKind.Lock, start, start + 1n);
+  });
+  const region = await MvccRegion.start(context, [...committedPut('k', 'v', 3n, 5n), ...newer]);
+  const [writer, reader] = [new ScriptedTransaction(region, 3n), new ScriptedTransaction(region, LATER)];
+  await reader.expectValue('k', 'v');
+  await writer.expectCurrentWrite('k', { kind: WriteKind.Put, startTimestamp: 3n, commitTimestamp: 5n });
+  for (const transaction of [writer, reader]) transaction.end();
+}
+
+export async function readsNearVersions(context: ScenarioContext): Promise<void> {
+  const versions = nearVersions();
+  const region = await MvccRegion.start(
+    context,
+    versions.flatMap(({ value, start, commit }) => committedPut('k', value, start, commit)),
+  );
+  for (const [i, { value, start, commit }] of versions.entries()) {
+    const isNewest = i === versions.length - 1;
+    const writer = new ScriptedTransaction(region, start);
+    const reader = new ScriptedTransaction(region, isNewest ? MAX_TIMESTAMP : commit);
+    const write = { kind: WriteKind.Put, startTimestamp: start, commitTimestamp: commit };
+    await writer.expectValue('k', versions[i - 1]?.value);
+    await writer.expectCurrentWrite('k', write);
+    await reader.expectValue('k', value);
+    if (isNewest) await writer.expectMostRecentWrite('k', write);
+    for (const transaction of [writer, reader]) transaction.end();
+  }
+}

@@ -1,0 +1,189 @@
+import type { ReadFault } from '#grader/parts/scenarios/store/read-fault';
+import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
+import { indented } from '#grader/parts/scenarios/describe';
+import { printFields, sameFields } from '#grader/parts/scenarios/transactions/compare-responses';
+import { compareValues } from '#harness/checkers/compare';
+import { check } from '#harness/scenario/check';
+import { printObject } from '#harness/scenario/print-object';
+import type { Property } from '#harness/verdict/property';
+import type { MethodTexts } from '#harness/scenario/traced-calls';
+import { printBytes } from '#kit/bytes';
+import { describeLock, describeWrite } from '#kit/mvcc/describe-mvcc';
+import type { Lock } from '#kit/mvcc/lock';
+import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+import type { CommittedWrite } from '#kit/mvcc/write';
+import { describeBatch } from '#kit/store/describe-record';
+import { printTimestamp } from '#kit/timestamp';
+import type { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
+import type { Modules } from '#harness/simulation/modules';
+import { type CallNote, returns } from '#harness/trace/facts';
+
+import { hidesConflict, hidesLock, isWrongOutcome, isWrongValue } from './harm';
+
+/** The functions of lab4a, with the transaction as their first argument. */
+export type MvccFunctions = Modules['#labs/lab4a/mvcc'];
+
+/** One transaction on a fresh snapshot of a region. The test calls the functions of a solution with it. */
+export class ScriptedTransaction {
+  readonly functions: MvccFunctions;
+  readonly transaction: MvccTransaction;
+  /** Each checks that a result is still the same. */
+  private readonly rechecks: (() => void)[] = [];
+
+  /** @param fault makes reads of the transaction fail. Default: all succeed */
+  constructor(
+    private readonly region: MvccRegion,
+    startTimestamp: bigint,
+    private readonly fault?: ReadFault,
+  ) {
+    const transaction = region.transaction(startTimestamp);
+    this.transaction = { ...transaction, reader: fault?.wrap(transaction.reader) ?? transaction.reader };
+    const notes = region.subject(`transaction ${printTimestamp(startTimestamp)}`, 'transaction');
+    const state = (): { batch: string } => ({
+      batch: this.transaction.batch.length === 0 ? '' : describeBatch(this.transaction.batch),
+    });
+    this.functions = notes.traced({ ...region.load('#labs/lab4a/mvcc') }, CALLS, state);
+  }
+
+  async expectLock(key: Data, expected: Lock | undefined): Promise<void> {
+    const found = await this.functions.getLock(this.transaction, dataBytes(key));
+    this.expect('getLock', key, 'locks', LOCKS, expected, found);
+  }
+
+  /** @param property the property that a wrong value violates */
+  async expectValue(key: Data, expected: Data | undefined, property: Property = 'visible version'): Promise<void> {
+    const found = await this.functions.getValue(this.transaction, dataBytes(key));
+    this.expect('getValue', key, property, VALUES, expected === undefined ? undefined : dataBytes(expected), found);
+  }
+
+  async expectCurrentWrite(key: Data, expected: CommittedWrite | undefined): Promise<void> {
+    const found = await this.functions.currentWrite(this.transaction, dataBytes(key));
+    this.expect('currentWrite', key, 'record of the transaction', OWN_WRITES, expected, found);
+  }
+
+  async expectMostRecentWrite(key: Data, expected: CommittedWrite | undefined): Promise<void> {
+    const found = await this.functions.mostRecentWrite(this.transaction, dataBytes(key));
+    this.expect('mostRecentWrite', key, 'newest record', NEWEST_WRITES, expected, found);
+  }
+
+  private expect<Result>(
+    name: string,
+    key: Data,
+    property: Property,
+    { fields, print, isHarmful }: ResultType<Result>,
+    expected: Result | undefined,
+    found: Result | undefined,
+  ): void {
+    const select = (result: Result | undefined): object => (result ? fields(result) : { result });
+    const texts = (): [string, string] => printFields(expected, found, select, print);
+    const { batch, startTimestamp } = this.transaction;
+    // A function that sees the batch of its own request breaks the contract, but its result is not out of date.
+    const isUnsafe = (): boolean => batch.length === 0 && isHarmful(expected, found, startTimestamp);
+    const checkResult = (remark: string): void =>
+      check(
+        sameFields(expected, found, select),
+        property,
+        () => {
+          const records = this.region.recordsOf(dataBytes(key)).join('\n') || 'nothing';
+          const call =
+            `${name} ${printBytes(dataBytes(key))} in transaction ` + printTimestamp(this.transaction.startTimestamp);
+          const when = this.fault === undefined ? '' : `, ${this.fault.describe()}`;
+          const orError = this.fault?.failed === undefined ? '' : 'the error of the disk, or ';
+          return (
+            `${call}${when}: expected ${orError}${texts().join(', found ')}.${remark} ` +
+            `The region has of this key:\n${indented(records)}`
+          );
+        },
+        () => ({ key: printBytes(dataBytes(key)), comparison: compareValues(...texts(), name), unsafe: isUnsafe() }),
+      );
+    checkResult('');
+    this.rechecks.push(() => checkResult(' The result was right at first, but a later call has changed it.'));
+  }
+
+  /** Checks that no call has changed the result of an earlier one, and closes the snapshot. */
+  end(): void {
+    for (const recheck of this.rechecks) recheck();
+    this.transaction.reader.close();
+  }
+}
+
+/** The fields of a result that the page promises, how a message shows the result, and which mistakes do harm. */
+interface ResultType<Result> {
+  readonly fields: (result: Result) => object;
+  readonly print: (result: Result | undefined) => string;
+  readonly isHarmful: (expected: Result | undefined, found: Result | undefined, start: bigint) => boolean;
+}
+
+const LOCKS: ResultType<Lock> = {
+  fields: ({ kind, startTimestamp, primary, ttlMs, asyncCommit, origin }) => ({
+    kind,
+    startTimestamp,
+    primary,
+    ttlMs,
+    asyncCommit,
+    origin,
+  }),
+  print: printLock,
+  isHarmful: hidesLock,
+};
+
+const OWN_WRITES: ResultType<CommittedWrite> = {
+  fields: ({ kind, startTimestamp, commitTimestamp }) => ({ kind, startTimestamp, commitTimestamp }),
+  print: printWrite,
+  isHarmful: isWrongOutcome,
+};
+
+const NEWEST_WRITES: ResultType<CommittedWrite> = { ...OWN_WRITES, isHarmful: hidesConflict };
+
+const VALUES: ResultType<Uint8Array> = { fields: (value) => value, print: printFoundValue, isHarmful: isWrongValue };
+
+/** These functions format a solution's results. They accept any value. */
+function printLock(lock: Lock | undefined): string {
+  return printFound(lock, describeLock);
+}
+
+function printWrite(write: CommittedWrite | undefined): string {
+  return printFound(write, (found) => `the write at ${printTimestamp(found.commitTimestamp)}, ${describeWrite(found)}`);
+}
+
+function printFoundValue(value: Uint8Array | undefined): string {
+  return printFound(value, printBytes);
+}
+
+function printFound<Found>(found: Found | undefined, describe: (found: Found) => string): string {
+  if (found === undefined) return 'nothing';
+  try {
+    return describe(found);
+  } catch {
+    return printObject(found);
+  }
+}
+
+function reads(method: string, key: Uint8Array): CallNote {
+  return { what: `${method} ${printBytes(key)}`, request: { keys: [printBytes(key)], isRead: true } };
+}
+
+function changes(method: string, key: Uint8Array, ...more: string[]): CallNote {
+  return { what: `${method} ${[printBytes(key), ...more].join(', ')}`, request: { keys: [printBytes(key)] } };
+}
+
+const CALLS: MethodTexts<MvccFunctions> = {
+  getLock: { call: (_, key) => reads('getLock', key), result: (lock) => returns(printLock(lock)) },
+  putLock: { call: (_, key, lock) => changes('putLock', key, printLock(lock)) },
+  deleteLock: { call: (_, key) => changes('deleteLock', key) },
+  getValue: { call: (_, key) => reads('getValue', key), result: (value) => returns(printFoundValue(value)) },
+  putValue: { call: (_, key, value) => changes('putValue', key, printBytes(value)) },
+  deleteValue: { call: (_, key) => changes('deleteValue', key) },
+  putWrite: {
+    call: (_, key, commitTimestamp, write) =>
+      changes('putWrite', key, `at ${printTimestamp(commitTimestamp)}`, describeWrite(write)),
+  },
+  currentWrite: {
+    call: (_, key) => reads('currentWrite', key),
+    result: (write) => returns(printWrite(write)),
+  },
+  mostRecentWrite: {
+    call: (_, key) => reads('mostRecentWrite', key),
+    result: (write) => returns(printWrite(write)),
+  },
+};

@@ -1,0 +1,127 @@
+import { type Clause, type Contracts, underCourseRule } from '#grader/diagnosis/contracts/contract';
+import { describeKey, firstKeyIn, lockIn, recordsIn, showItems } from '#grader/parts/lab4a/contracts/stored-keys';
+import {
+  DESCRIBES_LOCK,
+  IGNORES_LATER_LOCK,
+  REPORTS_LOCK,
+  misdescribesLock,
+  readIn,
+} from '#grader/parts/lab4b/contracts/get';
+import { checkRequest } from '#grader/parts/lab4b/contracts/requests';
+import { StoredKey } from '#grader/parts/scenarios/mvcc/stored-key';
+import { pairFields, sameResponse } from '#grader/parts/scenarios/transactions/compare-responses';
+import { describePair } from '#grader/parts/scenarios/transactions/describe-responses';
+import type { PeekedReader } from '#harness/simulation/disk/peek';
+import { compareBytes, printBytes } from '#kit/bytes';
+import { nextUserKey } from '#kit/mvcc/keys';
+import { printTimestamp } from '#kit/timestamp';
+import type { KvPair, ScanRequest } from '#kit/wire/kvrpc';
+import type * as Scan from '#labs/lab4c/scan';
+
+const HAS_PAIRS: Clause = {
+  broken: 'answered without a list of pairs',
+  hint: 'What does the response contain if the scan finds no key? Does every path return it?',
+};
+
+const HAS_ALL_KEYS: Clause = {
+  broken: "skipped a key, although `kvGet` finds a value or reports a lock at the scan's timestamp",
+  hint: 'Where does the scan begin, where does it continue after a key, and which keys count toward the limit?',
+  exam: {
+    rule: 'Up to its limit, a scan returns each key for which a get would return a value or report a lock.',
+    harm: 'The transaction misses a key of its snapshot, or a lock whose transaction may still commit into it.',
+  },
+};
+
+const HAS_NO_OTHERS: Clause = {
+  broken: 'returned a key twice, or returned a key that does not belong in `pairs`',
+  hint: 'Would `kvGet` find this key at the timestamp? Is it in the range, and have you returned it already?',
+  exam: {
+    rule: 'A scan returns each key once, in order, and skips a key that has no visible value at its timestamp.',
+    harm: 'The transaction sees a key that is deleted, rolled back or not yet written, or sees one twice.',
+    question: 'Does the result have the described key?',
+  },
+};
+
+const KEEPS_LIMIT: Clause = {
+  broken: "returned more pairs than the request's `limit` allows",
+  hint: 'Which pairs count toward the limit, and when do you check the limit?',
+};
+
+const HAS_KEYS: Clause = {
+  broken: 'returned a pair whose field `key` is missing or wrong',
+  hint: 'Does each pair have its key, even a pair with an error? Is that a user key or a stored key?',
+};
+
+const HAS_VALUES: Clause = {
+  broken: 'returned a wrong value for a key',
+  hint: 'What would `kvGet` return for this key at the timestamp of the request?',
+};
+
+export const SCAN: Contracts<typeof Scan> = {
+  kvScan(call, store, { startKey, limit, version }) {
+    const given = (): string => `It scans from ${printBytes(startKey)} at ${printTimestamp(version)}, limit ${limit}.`;
+    const isSame = (expected: KvPair | undefined, yours: KvPair | undefined): boolean =>
+      expected !== undefined && sameResponse('kvScan', { pairs: [expected] }, { pairs: [yours] }, call.overlooked);
+    checkRequest(call, store, {
+      given,
+      maySkipStore: limit === 0,
+      closesIterators: true,
+      judge({ response, data }) {
+        if (!Array.isArray(response?.pairs))
+          return { clause: HAS_PAIRS, given: given(), values: { pairs: ['a list', response?.pairs] } };
+        const [expected, yours] = [pairsIn(data, { startKey, limit, version }), response.pairs];
+        const positions = [...(expected.length > yours.length ? expected : yours).keys()];
+        const first = positions.findIndex((i) => !isSame(expected[i], yours[i]));
+        if (first < 0) return undefined;
+        const [wanted, found] = [expected[first], yours[first]];
+        if (wanted && found && isSame(wanted, { ...found, key: wanted.key }) && !isOfOtherKey(data, found)) {
+          const values = { [`pairs[${first}].key`]: [wanted.key, found.key] } as const;
+          return { clause: HAS_KEYS, given: `${given()} ${describeKey(data.tree, wanted.key)}`, values };
+        }
+        const [clause, { key }] = clauseFor(expected[first], yours[first], first >= limit);
+        const near = positions.slice(Math.max(0, first - 1), first + 2);
+        const countsOtherwise = first >= limit && (limit === 0 || yours.filter(({ error }) => !error).length <= limit);
+        const passesLock =
+          clause !== DESCRIBES_LOCK &&
+          expected[first]?.key === key &&
+          expected[first].error !== undefined &&
+          new StoredKey(data.tree, key).hasShortcut(version);
+        return {
+          clause: underCourseRule(clause, passesLock ? 'everyLockStops' : 'scanLimit', passesLock || countsOtherwise),
+          given: `${given()} ${describeKey(data.tree, key)}`,
+          values: Object.fromEntries(
+            near.map((i) => {
+              const pair = isSame(expected[i], yours[i]) ? expected[i] : yours[i];
+              return [`pairs[${i}]`, showItems(expected[i], pair, pairFields, describePair)];
+            }),
+          ),
+        };
+      },
+    });
+  },
+};
+
+function pairsIn(data: PeekedReader, { startKey, limit, version }: ScanRequest): KvPair[] {
+  const pairs: KvPair[] = [];
+  for (let key = firstKeyIn(data, startKey); key && pairs.length < limit; key = firstKeyIn(data, nextUserKey(key))) {
+    const { notFound, value, error } = readIn(data.tree, key, version);
+    if (!notFound) pairs.push({ key, value, error });
+  }
+  return pairs;
+}
+
+/** Two keys of the region can have the same value. An error names its key, so it cannot be that of another. */
+function isOfOtherKey({ tree }: PeekedReader, { key, error }: KvPair): boolean {
+  return !error && ArrayBuffer.isView(key) && (lockIn(tree, key) !== undefined || recordsIn(tree, key).length > 0);
+}
+
+/** Returns the clause for two different pairs at one position, and the pair that it is about. */
+function clauseFor(expected: KvPair | undefined, yours: KvPair | undefined, isOverLimit: boolean): [Clause, KvPair] {
+  if (expected === undefined)
+    return [isOverLimit ? KEEPS_LIMIT : yours!.error ? IGNORES_LATER_LOCK : HAS_NO_OTHERS, yours!];
+  const order = yours === undefined ? -1 : compareBytes(expected.key, yours.key);
+  if (order > 0) return [HAS_NO_OTHERS, yours!];
+  if (order < 0) return [HAS_ALL_KEYS, expected];
+  if (misdescribesLock(expected.error, yours!.error)) return [DESCRIBES_LOCK, expected];
+  return [expected.error ? REPORTS_LOCK : yours!.error ? IGNORES_LATER_LOCK : HAS_VALUES, expected];
+}

@@ -1,0 +1,232 @@
+import { indented } from '#grader/parts/scenarios/describe';
+import { compareDisks } from '#grader/parts/scenarios/mvcc/compare-records';
+import {
+  type ObservedRequest,
+  MvccRegion,
+  type RequestObserver,
+  describeRecords,
+} from '#grader/parts/scenarios/mvcc/mvcc-region';
+import {
+  EMPTY_REGION,
+  type RegionModel,
+  changesBetween,
+  diskOf,
+  recordsOf,
+} from '#grader/parts/scenarios/mvcc/region-model';
+import { type RequestName, describeRequest } from '#grader/parts/scenarios/mvcc/transaction-requests';
+import { describeNeedless } from '#grader/parts/scenarios/transactions/checked-region';
+import { printResponses, sameResponse } from '#grader/parts/scenarios/transactions/compare-responses';
+import { describeAnswer } from '#grader/parts/scenarios/transactions/describe-responses';
+import { contradictsDisk, damagesData } from '#grader/parts/scenarios/transactions/harm';
+import { needlessWrites } from '#grader/parts/scenarios/transactions/needless-writes';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { Diagnosis } from '#harness/verdict/cause';
+import type { Overlooked } from '#harness/verdict/detail';
+import type { Property } from '#harness/verdict/property';
+import { equalBytes } from '#kit/bytes';
+import type { WriteBatch, WriteOperation } from '#kit/engine';
+import { MemTree } from '#kit/engines/mem-tree';
+
+import { execute } from './recovery-model';
+import { checkResolved, resolveWritten } from './resolve-check';
+
+interface Running {
+  readonly name: RequestName;
+  readonly request: never;
+  readonly what: string;
+  readonly beganAt: number;
+  /** The earliest state of the region that the request may have read, as an index into `SerialCheck.versions`. */
+  readonly firstVersion: number;
+  /** The requests that ran at the same time. */
+  readonly others: Set<string>;
+  /** The response that matches the request's write; `undefined` if it has written nothing. */
+  response?: object;
+}
+
+/**
+ * Checks that requests are linearizable: each responds and writes as if it ran alone, at one instant between its start
+ * and its response. No search for an order is needed, because the order of the writes on the disk is known.
+ */
+export class SerialCheck implements RequestObserver {
+  region!: MvccRegion;
+  /** Sentences that say what the test has done to the requests. A failure begins with them. */
+  preface = '';
+  /** The state of the region after each write. */
+  private readonly versions: RegionModel[] = [];
+  /** The disk after the last write. */
+  private disk = MemTree.empty();
+  private readonly running = new Set<Running>();
+  private readonly log: string[] = [];
+  private time = 0;
+
+  private constructor(
+    private readonly context: ScenarioContext,
+    private readonly property: Property,
+  ) {}
+
+  static async start(context: ScenarioContext, property: Property, initial = EMPTY_REGION): Promise<MvccRegion> {
+    return (await SerialCheck.create(context, property, initial)).region;
+  }
+
+  static async create(context: ScenarioContext, property: Property, initial: RegionModel): Promise<SerialCheck> {
+    const serial = new SerialCheck(context, property);
+    context.describe = () => `Requests in the order of their answers:\n${serial.log.join('\n')}`;
+    serial.versions.push(initial);
+    serial.region = await MvccRegion.start(context, recordsOf(initial), serial);
+    serial.disk = serial.region.store.disk.tree;
+    return serial;
+  }
+
+  /** The current state of the region. */
+  get model(): RegionModel {
+    return this.versions.at(-1)!;
+  }
+
+  /** Writes the effect of a request without the solution. It waits for the latches of `keys`. */
+  runOnModel(effect: (before: RegionModel) => RegionModel, keys: readonly Uint8Array[]): Promise<void> {
+    return this.region.mvccStore().update(0n, keys, async () => {
+      const region = effect(this.model);
+      await this.region.write(changesBetween(this.model, region));
+      this.disk = this.region.store.disk.tree;
+      this.versions.push(region);
+    });
+  }
+
+  begin(name: RequestName, request: never): ObservedRequest {
+    const what = `${name}: ${describeRequest(name, request)}`;
+    const others = new Set([...this.running].map((other) => other.what));
+    const begun: Running = {
+      name,
+      request,
+      what,
+      beganAt: ++this.time,
+      firstVersion: this.versions.length - 1,
+      others,
+    };
+    for (const other of this.running) other.others.add(what);
+    if (others.size > 0) this.context.cover('two requests ran at the same time');
+    this.running.add(begun);
+    return {
+      wrote: () => this.wrote(begun),
+      answered: (response) => this.answered(begun, response),
+      threw: () => this.running.delete(begun),
+    };
+  }
+
+  private wrote(writer: Running): void {
+    const { name, request, what } = writer;
+    const before = this.model;
+    const { tree } = this.region.store.disk;
+    const { overlooked } = this.context;
+    const differencesFrom = (expected: MemTree): readonly string[] => compareDisks(expected, tree, overlooked);
+    const mayBeNeedless = overlooked.includes('needless writes');
+    // A batch that changes nothing visible says nothing about the moment or the outcome of its request.
+    if (mayBeNeedless && differencesFrom(this.disk).length === 0) return;
+
+    // A prewrite that writes has chosen to succeed, if the page leaves it a choice.
+    const { region, answer } =
+      name === 'kvResolveLock' ? resolveWritten(before, tree, request) : execute(before, name, request, { errors: [] });
+    const differences = hasRecords(tree, recordsOf(region)) ? [] : differencesFrom(diskOf(region));
+    // The terminal has no room for the differences after both the preface and the whole request.
+    const subject = this.preface === '' ? `${what}.\nIts changes of the disk` : `${this.preface}The writes of ${name}`;
+    check(
+      differences.length === 0,
+      this.property,
+      () => `${subject} are wrong:\n${indented(differences.join('\n'))}\n` + circumstances(writer, [before]),
+      () => ({ unsafe: damagesData(name, request, { before: this.disk, after: tree }) }),
+    );
+    const needless = mayBeNeedless ? [] : needlessWrites(this.disk, tree);
+    check(
+      needless.length === 0,
+      'needless writes',
+      () => `${what}.\n${describeNeedless(needless)}\n${circumstances(writer, [before])}`,
+    );
+    this.disk = tree;
+    this.versions.push(region);
+    writer.response = answer;
+  }
+
+  private answered(request: Running, response: unknown): void {
+    const { name, what } = request;
+    const found = describeAnswer(name, response);
+    this.running.delete(request);
+    this.log.push(`[${request.beganAt} to ${++this.time}] ${what} → ${found}`);
+    const seen = this.versions.slice(request.firstVersion);
+    const fail = (problem: string): string => `${this.preface}${what}.\n${problem}\n${circumstances(request, seen)}`;
+    if (name === 'kvResolveLock')
+      return checkResolved({ request: request.request, found: response, seen, property: this.property, fail });
+    const { overlooked } = this.context;
+    const expected =
+      request.response === undefined ? responsesWithoutWrite(seen, request, response, overlooked) : [request.response];
+    const harm = (): Diagnosis => ({ unsafe: isWrongInAll(seen, request, response) });
+    check(
+      expected.length > 0,
+      this.property,
+      () => fail(`${this.missingWrite(request)}\nThe response was ${found}.`),
+      harm,
+    );
+    check(
+      expected.some((each) => sameResponse(name, each, response, overlooked)),
+      this.property,
+      () => {
+        const texts = expected.map((each) => printResponses(name, each, response));
+        const wanted = [...new Set(texts.map(([text]) => text))].join(', or ');
+        return fail(`Expected ${wanted}; found ${texts.find(([, text]) => text !== found)?.[1] ?? found}.`);
+      },
+      harm,
+    );
+  }
+
+  /** Describes the writes that are missing, for a request that has written nothing. */
+  private missingWrite({ name, request }: Running): string {
+    const newest = this.model;
+    const { region } = execute(newest, name, request);
+    return `It has written nothing:\n${indented(compareDisks(diskOf(region), diskOf(newest)).join('\n'))}`;
+  }
+}
+
+/** Whether `tree` contains exactly the records in `puts`, and no others. */
+function hasRecords(tree: MemTree, puts: WriteBatch): boolean {
+  const isThere = (operation: WriteOperation): boolean => {
+    const value = tree.shared(operation.cf, operation.key);
+    return value !== undefined && operation.type === 'put' && equalBytes(value, operation.value);
+  };
+  return tree.size === puts.length && puts.every(isThere);
+}
+
+/**
+ * The responses that are legal for a request that wrote nothing. The model runs the request on each region state in
+ * `seen`; its response counts only if the model writes nothing either.
+ */
+function responsesWithoutWrite(
+  seen: readonly RegionModel[],
+  { name, request }: Running,
+  found: unknown,
+  overlooked: Overlooked,
+): object[] {
+  return seen.flatMap((before) => {
+    const { region, answer } = execute(before, name, request, found, overlooked);
+    return region === before ? [answer] : [];
+  });
+}
+
+/** Whether the response tells a wrong outcome or value in each state of the region that the request may have read. */
+function isWrongInAll(seen: readonly RegionModel[], { name, request }: Running, response: unknown): boolean {
+  // A read can safely use several snapshots, but only if clients follow the protocol. Random requests do not.
+  if (seen.length > 1 && (name === 'kvGet' || name === 'kvScan')) return false;
+  return seen.every((region) => contradictsDisk(name, request, response, diskOf(region)));
+}
+
+/**
+ * Describes, for a failure message, which other requests ran at the same time and what the region contained.
+ * @param seen the states of the region while the request ran; there are several if other requests wrote meanwhile
+ */
+function circumstances({ others }: Running, seen: readonly RegionModel[]): string {
+  const list = (region: RegionModel): string => indented(describeRecords(diskOf(region)).join('\n') || 'nothing');
+  return [
+    ...(others.size === 0 ? [] : [`At the same time, these requests ran:\n${indented([...others].join('\n'))}`]),
+    `The region had before:\n${list(seen[0]!)}`,
+    ...(seen.length === 1 ? [] : [`When the request was answered, the region had:\n${list(seen.at(-1)!)}`]),
+  ].join('\n');
+}

@@ -1,0 +1,99 @@
+import { gradedTest } from '#grader/catalogue/define-test';
+import { heartbeatResponse, possibleEnd, voteRequest } from '#grader/parts/scenarios/raft/fake-messages';
+import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
+import { thesis } from '#grader/parts/scenarios/references';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { quantity } from '#kit/quantity';
+import { messageName } from '#kit/raft/message';
+import type { Message } from '#kit/wire/raft';
+
+import { checkDrawnInputs } from './drawn-inputs';
+import { PreVoteGroup, type PreVoteOptions, preVote, withoutRefusals } from './pre-vote-group';
+
+const PROPERTY = 'ignored vote requests';
+
+export const ignoring = gradedTest('lab5a', 'ignore-requests', {
+  title:
+    'A leader, and a node that hears from one, ignore vote requests and pre-votes; ' +
+    'a node without a leader answers them',
+  points: 8,
+  references: thesis('section 4.2.3'),
+  docsAnchor: 'ignored-requests',
+  async run(context) {
+    for (const part of [whileThereIsALeader, leaderForALongTime, silentLeader, noLeader]) await context.part(part);
+    await checkDrawnInputs(context, 'ignoring');
+  },
+});
+
+/** All nodes campaign without a pre-vote, so that this test depends on no other task of the part. */
+const GROUP: PreVoteOptions = { size: 3, onlyAnswering: [1, 2, 3] };
+
+/** Builds requests whose terms are later than the receiver's, and whose logs are up to date. */
+function requests(group: PreVoteGroup, from: number, to: number): readonly Message[] {
+  const { term } = group.status(to);
+  return [1, 7].flatMap((later) => {
+    const envelope = { from, to, term: term + later };
+    const end = possibleEnd({ index: 1000, logTerm: term });
+    return [preVote(envelope, end), voteRequest(envelope, end)];
+  });
+}
+
+async function whileThereIsALeader(context: ScenarioContext): Promise<void> {
+  const group = await PreVoteGroup.led(context, { ...GROUP, random: () => 0 });
+  expectIgnored(group, 3, 1, 'Node 1 leads');
+  for (let ticks = 0; ticks < ELECTION_TICKS; ticks++) {
+    expectIgnored(group, 3, 2, `Node 2 heard from its leader ${quantity(ticks, 'tick')} ago`);
+    if (ticks < ELECTION_TICKS - 1) group.tick(2);
+  }
+}
+
+function expectIgnored(group: PreVoteGroup, from: number, to: number, why: string): void {
+  const { role, term, vote, leader } = group.status(to);
+  for (const request of requests(group, from, to)) {
+    const { length } = withoutRefusals(group.responsesTo(to, request), term);
+    const what = `${why}. Node ${from} sends it a ${messageName(request.msgType)} request for term ${request.term}`;
+    check(length === 0, PROPERTY, () => `${what}. Expected no response, found ${length}.`);
+    group.expect(to, { role, term, vote, leader }, PROPERTY, `${what}, which must change nothing`);
+  }
+}
+
+/** A leader whose followers keep responding still ignores the requests after many election timeouts. */
+async function leaderForALongTime(context: ScenarioContext): Promise<void> {
+  const group = await PreVoteGroup.led(context, GROUP);
+  const { term } = group.status(1);
+  for (let ticks = 0; ticks < 3 * ELECTION_TICKS; ticks++) {
+    group.tick(1);
+    for (const from of [2, 3]) group.step(1, heartbeatResponse({ from, to: 1, term }));
+    group.takeInFlight();
+    expectIgnored(group, 3, 1, `Node 1 has led for ${quantity(ticks + 1, 'more tick')}`);
+  }
+}
+
+async function silentLeader(context: ScenarioContext): Promise<void> {
+  for (const position of [0, 1, 2, 3]) {
+    // Use the longest timeout, so that node 2 does not start its own pre-vote.
+    const group = await PreVoteGroup.led(context, { ...GROUP, random: (bound) => bound - 1 });
+    group.tick(2, ELECTION_TICKS);
+    expectAnswered(
+      group,
+      requests(group, 3, 2)[position]!,
+      `Node 2 has not heard from its leader for ${ELECTION_TICKS} ticks`,
+    );
+  }
+}
+
+async function noLeader(context: ScenarioContext): Promise<void> {
+  for (const position of [0, 1, 2, 3]) {
+    const group = await PreVoteGroup.start(context, GROUP);
+    expectAnswered(group, requests(group, 3, 2)[position]!, 'Node 2 has started, and knows no leader');
+  }
+}
+
+function expectAnswered(group: PreVoteGroup, request: Message, why: string): void {
+  const { to, from, term, msgType } = request;
+  const agrees = group.responsesTo(to, request).some(({ reject }) => !reject);
+  const asked = `a ${messageName(msgType)} request for term ${term}`;
+  const what = `${why}. Node ${from}, whose log is up to date, sends it ${asked}`;
+  check(agrees, PROPERTY, () => `${what}. Expected the answer yes, found none.`);
+}

@@ -1,0 +1,142 @@
+import type { decodeKeyValue, encodeKeyValue } from '#labs/lab6a/key-codec';
+import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
+import { compareValues } from '#harness/checkers/compare';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { SubjectNotes } from '#harness/scenario/subject-notes';
+import { compareBytes, concatBytes, equalBytes } from '#kit/bytes';
+import type { ColumnType } from '#kit/sql/column-type';
+import type { Value } from '#kit/sql/value';
+import { returns } from '#harness/trace/facts';
+import { alwaysUnsafe } from '#harness/verdict/cause';
+
+import { withCheckedResults } from './check-results';
+import { copyOfValue } from './copy-values';
+import { isSameValue, printKey, printType, printValue } from './print-values';
+
+interface KeyCodec {
+  readonly encodeKeyValue: typeof encodeKeyValue;
+  readonly decodeKeyValue: typeof decodeKeyValue;
+}
+
+/**
+ * Bytes to append to the keys of two values before comparing them, in place of a further column or a row handle. They
+ * are the worst case: the greatest bytes follow the smaller value, and the smallest follow the greater value.
+ */
+const AFTER_SMALLER = Uint8Array.of(0xff, 0xff, 0xff);
+const AFTER_GREATER = Uint8Array.of(0);
+
+/** The bytes that surround an encoded value when it is decoded. The last column of a key has nothing after it. */
+const BEFORE = Uint8Array.of(0x74, 0, 0xff);
+const RESTS = [Uint8Array.of(7, 0, 255), new Uint8Array(0), Uint8Array.of(255, 0), Uint8Array.of(0, 0, 1)];
+
+/** Encodes values with the solution, and checks the keys. */
+export class KeyChecks {
+  private constructor(
+    private readonly codec: KeyCodec,
+    private readonly notes: SubjectNotes,
+  ) {}
+
+  static async start(context: ScenarioContext): Promise<KeyChecks> {
+    const code = await loadCode(context);
+    return new KeyChecks(withCheckedResults({ ...code.load('#labs/lab6a/key-codec') }), code.subject('keys'));
+  }
+
+  encode(value: Value, type: ColumnType): Uint8Array {
+    this.notes.call(() => `encodeKeyValue(${printValue(value)}, ${printType(type)})`);
+    const key = this.codec.encodeKeyValue(copyOfValue(value), type);
+    this.notes.result(() => returns(printKey(key)));
+    return key;
+  }
+
+  /** @param values in the order of SQL; no two are equal */
+  expectAscending(type: ColumnType, values: readonly Value[]): void {
+    const keys = values.map((value) => this.encode(value, type));
+    for (let i = 1; i < keys.length; i++) {
+      check(
+        !equalBytes(keys[i - 1]!, keys[i]!),
+        'order of keys',
+        () => describeEqual(type, [values[i - 1]!, values[i]!], keys[i]!),
+        alwaysUnsafe,
+      );
+      const [smaller, greater] = [concatBytes(keys[i - 1]!, AFTER_SMALLER), concatBytes(keys[i]!, AFTER_GREATER)];
+      check(
+        compareBytes(smaller, greater) < 0,
+        'order of keys',
+        () => describeOrder(type, [values[i - 1]!, values[i]!], [smaller, greater]),
+        alwaysUnsafe,
+      );
+    }
+    for (const [i, value] of values.entries()) this.expectDecoded(type, value, keys[i]!, RESTS[i % RESTS.length]!);
+  }
+
+  private expectDecoded(type: ColumnType, value: Value, key: Uint8Array, rest: Uint8Array): void {
+    const given = concatBytes(key, rest);
+    // Decode from the middle of a buffer, as with a real key.
+    const bytes = concatBytes(BEFORE, given, BEFORE).subarray(BEFORE.length, -BEFORE.length);
+    this.notes.call(() => `decodeKeyValue(${printKey(given)}, ${printType(type)})`);
+    const found = this.codec.decodeKeyValue(bytes, type);
+    this.notes.result(() => returns(`${printValue(found.value)} and the rest ${printKey(found.rest)}`));
+    const what = (): string =>
+      `The key of ${printValue(value)} in a column ${printType(type)}, with ` +
+      `${rest.length > 0 ? printKey(rest) : 'nothing'} behind it, was decoded.`;
+    check(
+      isSameValue(found.value, value) && equalBytes(found.rest, rest),
+      'values in keys',
+      () =>
+        `${what()} The bytes were in the middle of a larger buffer. ` +
+        `Expected ${printValue(value)} and the rest ${printKey(rest)}, found ${printValue(found.value)} and the ` +
+        `rest ${printKey(found.rest)}.`,
+      () => ({
+        unsafe: true,
+        comparison: [
+          ...compareValues(printValue(value), printValue(found.value), 'value'),
+          ...compareValues(printKey(rest), printKey(found.rest), 'rest'),
+        ],
+      }),
+    );
+    check(
+      equalBytes(bytes, given),
+      'values in keys',
+      () =>
+        `${what()} Expected that the bytes stay ${printKey(given)}, found ${printKey(bytes)} afterwards. ` +
+        'Change a copy of them.',
+    );
+  }
+
+  /** Checks that two values which are equal in SQL, but distinct in JavaScript, have the same key. */
+  expectEqual(type: ColumnType, left: Value, right: Value): void {
+    const keys = [this.encode(left, type), this.encode(right, type)] as const;
+    check(
+      equalBytes(...keys),
+      'order of keys',
+      () =>
+        `In a column ${printType(type)}, ${printValue(left)} = ${printValue(right)}. ` +
+        `Expected the same bytes, found ${printKey(keys[0])} and ${printKey(keys[1])}.`,
+      alwaysUnsafe,
+    );
+  }
+}
+
+function describeEqual(type: ColumnType, values: readonly [Value, Value], key: Uint8Array): string {
+  const [smaller, greater] = values.map(printValue);
+  return (
+    `In a column ${printType(type)}, ${smaller} and ${greater} are different values. ` +
+    `Expected different keys, found ${printKey(key)} for both. ` +
+    'With such keys, a unique index refuses the second value.'
+  );
+}
+
+function describeOrder(
+  type: ColumnType,
+  values: readonly [Value, Value],
+  keys: readonly [Uint8Array, Uint8Array],
+): string {
+  const [smaller, greater] = values.map(printValue);
+  return (
+    `In a column ${printType(type)}, ${smaller} comes before ${greater}. ` +
+    'Expected the same order of their keys, whatever follows the values. ' +
+    `Found, with ${printKey(AFTER_SMALLER)} and ${printKey(AFTER_GREATER)} behind them:\n` +
+    `  ${smaller}: ${printKey(keys[0])}\n  ${greater}: ${printKey(keys[1])}`
+  );
+}

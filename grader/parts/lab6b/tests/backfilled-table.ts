@@ -1,0 +1,261 @@
+import { compareValues } from '#harness/checkers/compare';
+import { check } from '#harness/scenario/check';
+import type { ScriptedCode } from '#grader/parts/scenarios/raft/scripted-node';
+import { frozen } from '#harness/simulation/own-data';
+import { neighbouringTables } from '#grader/parts/scenarios/sql/neighbouring-tables';
+import {
+  type NumberRow,
+  handleOfId,
+  numberRow,
+  numbersTable,
+  storedRow,
+  valueIndex,
+} from '#harness/scenario/sql/numbers-table';
+import type { SubjectNotes } from '#harness/scenario/subject-notes';
+import { alwaysUnsafe } from '#harness/verdict/cause';
+import { compareBytes, concatBytes, toHex } from '#kit/bytes';
+import type { KeyValue } from '#kit/engine';
+import { quantity } from '#kit/quantity';
+import { indexPrefix, rowKey, rowPrefix } from '#kit/sql/keys';
+import type { Schema } from '#kit/sql/schema';
+import type { BackfillBatch, SchemaHost } from '#kit/sql/schema-host';
+import { contains, rangeOfPrefix } from '#kit/store/key-range';
+
+const INDEX = valueIndex('backfill', { id: 2 });
+const TABLE = frozen({ ...numbersTable(4, [valueIndex('public'), INDEX, valueIndex('backfill', { id: 3 })]), id: 255 });
+const SCHEMA: Schema = frozen({
+  version: TABLE.version,
+  databases: ['test'],
+  tables: [TABLE],
+  nextTableId: TABLE.id + 2,
+  jobs: [{ kind: 'addIndex', owner: 'a', tableId: TABLE.id, indexId: INDEX.id }],
+});
+
+const ROWS = rangeOfPrefix(rowPrefix(TABLE));
+
+/** After this many batches without a commit, the backfill counts as stuck. */
+const FAILED_MAX = 100;
+
+/** After this many committed batches without a new row, the backfill counts as stuck. */
+const REPEATED_MAX = 100;
+
+/**
+ * A table in memory whose index is backfilled. The test decides what other transactions write meanwhile. They maintain
+ * the index. The store also has other tables, and other indexes of this table.
+ */
+export class BackfilledTable {
+  private readonly rows = new Map<number, NumberRow>();
+  /** The value of `v` in the entry of each row. */
+  private readonly entries = new Map<number, number | null>();
+  /** A counter of all row writes. `writtenAt` stores the counter's value at each row's last write. */
+  private writes = 0;
+  private readonly writtenAt = new Map<number, number>();
+  private failed = 0;
+  private repeated = 0;
+  private readonly filled = new Set<number>();
+  private openBatches = 0;
+  /** The sorted keys of the store. They are computed again after a write. */
+  private snapshot: readonly KeyValue[] | undefined;
+  private readonly encoded = new Map<NumberRow, KeyValue>();
+  private readonly notes: SubjectNotes;
+  /** Is called before the commit of a batch, with the ids of its rows. */
+  meanwhile: (ids: readonly number[]) => void = () => undefined;
+  /** Is called before a batch begins, with the id of the row that was read last. */
+  betweenBatches: (id: number) => void = () => undefined;
+  private lastRead: readonly KeyValue[] = [];
+
+  /** @param handleOf the handle of the row with an id */
+  constructor(
+    private readonly code: ScriptedCode,
+    private readonly handleOf = handleOfId,
+  ) {
+    this.notes = code.subject('backfill');
+  }
+
+  /** Inserts rows that predate the index, and so have no index entries. */
+  insertOld(ids: readonly number[]): void {
+    for (const id of ids) this.rows.set(id, { id, v: id % 8 === 7 ? null : id % 8, written: 0 });
+  }
+
+  /**
+   * Simulates another transaction that writes a row and its index entry.
+   * @param v the new value; `undefined` deletes the row
+   */
+  write(id: number, v: number | undefined): void {
+    this.notes.tell(
+      () => `another transaction ${v === undefined ? `deletes row ${id}` : `writes row ${id} with v = ${v}`}`,
+    );
+    this.writtenAt.set(id, ++this.writes);
+    this.snapshot = undefined;
+    if (v === undefined) {
+      this.rows.delete(id);
+      this.entries.delete(id);
+    } else {
+      this.rows.set(id, { id, v, written: this.writes });
+      this.entries.set(id, v);
+    }
+  }
+
+  /** Another transaction writes a row, and its `v` stays the same. So it need not write the entry. */
+  touch(id: number): void {
+    this.notes.tell(() => `another transaction writes row ${id}, and leaves v and the entry as they are`);
+    this.writtenAt.set(id, ++this.writes);
+  }
+
+  /** Runs the backfill of the solution. Then each row must have its entry, and each entry its row. */
+  async backfill(): Promise<void> {
+    const { backfillIndex } = this.code.load('#labs/lab6b/backfill-index');
+    const host: Partial<SchemaHost> = {
+      id: 'a',
+      readSchema: async () => SCHEMA,
+      beginBatch: async () => this.begin(),
+    };
+    await backfillIndex(host as SchemaHost, TABLE, INDEX);
+    this.notes.tell(() => 'the backfill returns');
+    check(
+      this.openBatches === 0,
+      'backfill',
+      () =>
+        'backfillIndex has returned, and one of its batches is still open. ' +
+        'Expected that each batch ends with commit, also one without rows. ' +
+        'The next change of the table waits for an open batch.',
+      () => ({ unsafe: [...this.rows].some(([id, { v }]) => this.entries.get(id) !== v) }),
+    );
+    for (const [id, { v }] of this.rows) {
+      const found = this.entries.get(id);
+      const shown = found === undefined ? 'no entry' : `an entry with v = ${found}`;
+      check(
+        found === v,
+        'backfill',
+        () =>
+          `After the backfill of ${quantity(this.rows.size, 'row')}, row ${id} has v = ${v}. ` +
+          `The index has ${shown} of it.`,
+        () => ({ unsafe: true, comparison: compareValues(`an entry with v = ${v}`, shown, `row ${id}`) }),
+      );
+    }
+    const orphan = [...this.entries.keys()].find((id) => !this.rows.has(id));
+    check(
+      orphan === undefined,
+      'backfill',
+      () => `After the backfill, the index has an entry of row ${orphan}, which was deleted meanwhile.`,
+      () => ({ unsafe: true, comparison: compareValues('no entry', 'an entry', `row ${orphan}`) }),
+    );
+  }
+
+  private begin(): BackfillBatch {
+    const last = this.lastRead.findLast(({ key }) => contains(ROWS, key));
+    if (last !== undefined) this.betweenBatches(this.decode(last).id);
+    const [beganAt, snapshot] = [this.writes, (this.snapshot ??= this.storedKeys())];
+    const added: NumberRow[] = [];
+    let isOver = false;
+    const checkOpen = (call: string): void =>
+      check(
+        !isOver,
+        'backfill',
+        () =>
+          `${call} of a batch was called after its commit, or was not awaited. Expected a new batch after each commit.`,
+      );
+    this.openBatches++;
+    return {
+      scan: async ({ start, end, limit }) => {
+        checkOpen('scan');
+        const inRange = snapshot.filter(
+          ({ key }) => compareBytes(key, start) >= 0 && (end === undefined || compareBytes(key, end) < 0),
+        );
+        this.lastRead = inRange.slice(0, limit);
+        const found = this.lastRead.map(({ key, value }) => ({ key: key.slice(), value }));
+        this.notes.tell(() => `a batch asks for at most ${quantity(limit, 'row')}, and gets ${found.length}`);
+        return found;
+      },
+      addEntries: async (index, rows) => {
+        checkOwnRows(rows);
+        check(
+          index.id === INDEX.id,
+          'backfill',
+          () => `backfillIndex got the index ${INDEX.id}, and called addEntries for the index ${index.id}.`,
+        );
+        await Promise.resolve();
+        checkOpen('addEntries');
+        added.push(...rows.map((entry) => this.decode(entry)));
+      },
+      commit: async () => {
+        checkOpen('commit');
+        isOver = true;
+        this.openBatches--;
+        return this.commit(added, beganAt);
+      },
+    };
+  }
+
+  private decode(entry: KeyValue): NumberRow {
+    return numberRow(this.code.load('#sql/rows/read-row').readStoredRow(TABLE, entry));
+  }
+
+  private storedKeys(): readonly KeyValue[] {
+    const handle = this.handleOf(0);
+    const otherEntry = { key: concatBytes(indexPrefix(TABLE, { id: 1 }), handle), value: handle };
+    return [...this.encodedRows(), otherEntry, ...neighbouringTables(TABLE)].sort((left, right) =>
+      compareBytes(left.key, right.key),
+    );
+  }
+
+  private encodedRows(): readonly KeyValue[] {
+    const { encodeRow } = this.code.load('#labs/lab6a/row-codec');
+    return [...this.rows.values()].map((row) => {
+      if (!this.encoded.has(row))
+        this.encoded.set(row, { key: rowKey(TABLE, this.handleOf(row.id)), value: encodeRow(storedRow(row).row) });
+      return this.encoded.get(row)!;
+    });
+  }
+
+  private commit(added: readonly NumberRow[], beganAt: number): boolean {
+    const { BATCH_ROWS_MAX } = this.code.load('#labs/lab6b/backfill-index');
+    check(
+      added.length <= BATCH_ROWS_MAX,
+      'backfill',
+      () => `A batch writes the entries of ${quantity(added.length, 'row')}. Expected at most ${BATCH_ROWS_MAX}.`,
+    );
+    const ids = added.map(({ id }) => id);
+    this.meanwhile(ids);
+    const isCommitted = ids.every((id) => (this.writtenAt.get(id) ?? 0) <= beganAt);
+    this.notes.tell(
+      () => `the batch of ${quantity(ids.length, 'row')} from ${ids[0]} on is ${isCommitted ? '' : 'not '}committed`,
+    );
+    if (isCommitted) for (const { id, v } of added) this.entries.set(id, v);
+    this.failed = isCommitted ? 0 : this.failed + 1;
+    check(
+      this.failed < FAILED_MAX,
+      'backfill',
+      () =>
+        `${FAILED_MAX} batches in a row were not committed, because other transactions write one row all the ` +
+        `time. The last batch has ${quantity(ids.length, 'row')}.`,
+    );
+    if (isCommitted) this.checkProgress(ids);
+    return isCommitted;
+  }
+
+  private checkProgress(ids: readonly number[]): void {
+    this.repeated = ids.every((id) => this.filled.has(id)) ? this.repeated + 1 : 0;
+    for (const id of ids) this.filled.add(id);
+    check(
+      this.repeated < REPEATED_MAX,
+      'backfill',
+      () =>
+        `${REPEATED_MAX} batches in a row were committed without a new row. ` +
+        'Expected that each batch begins behind the last row of the one before.',
+    );
+  }
+}
+
+function checkOwnRows(rows: readonly KeyValue[]): void {
+  const foreign = rows.find(({ key }) => !contains(ROWS, key));
+  check(
+    foreign === undefined,
+    'backfill',
+    () =>
+      `addEntries got the key 0x${toHex(foreign!.key)}, which belongs to another table or to an index. ` +
+      `Expected only rows of the table: their keys begin with 0x${toHex(rowPrefix(TABLE))}. ` +
+      'Check both bounds of the scan.',
+    alwaysUnsafe,
+  );
+}

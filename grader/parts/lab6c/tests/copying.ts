@@ -1,0 +1,221 @@
+import { gradedTest } from '#grader/catalogue/define-test';
+import { Draws } from '#grader/parts/scenarios/draws';
+import { committed, committedPut } from '#grader/parts/scenarios/mvcc/records';
+import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
+import { millWheel } from '#grader/parts/scenarios/references';
+import { type Purpose, purpose } from '#harness/simulation/choices/choices';
+import type { ComparedValues } from '#harness/verdict/subject';
+import { compareValues } from '#harness/checkers/compare';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { tracedCall } from '#harness/scenario/traced-calls';
+import { printTimestamp } from '#kit/timestamp';
+import type { WriteOperation } from '#kit/engine';
+import { WriteKind, encodeWrite } from '#kit/mvcc/write';
+import { quantity } from '#kit/quantity';
+
+import { changeAt } from './scenarios/compare-changes';
+import { FeedRegion } from './scenarios/feed-region';
+import { ModelTarget, type TargetFault } from './scenarios/model-target';
+import { followRandomRegion } from './scenarios/random-region';
+import { drawFirstTimestamp, loadCode, longHistory, randomHistory } from './scenarios/source-history';
+import { TwoClusters } from './scenarios/two-clusters';
+import { severalTargets } from './several-feeds';
+
+const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: millWheel('exactly-once delivery') };
+
+const TRANSACTIONS = 20;
+
+/**
+ * The id of the stream of random numbers that decides whether the `longFeed` scenario runs. It is large, so that it
+ * differs from the other streams, which are numbered by round.
+ */
+const LONG_FEED = 1_000_000;
+const CHOICE: Purpose = purpose('changes: copying');
+const FAULTS: readonly TargetFault[] = [
+  'conflict',
+  'lost before the commit',
+  'lost after the commit',
+  'position not read',
+];
+
+export const copiedOnce = gradedTest('lab6c', 'copied-once', {
+  ...DEFAULTS,
+  title: 'The target has each transaction of the source once and whole, also if the copier crashes at any moment',
+  points: 10,
+  seeds: 40,
+  docsAnchor: 'copying',
+  async run(context) {
+    for (const part of [withoutFaults, withFaults, withAnotherCopier]) await context.part(part);
+    // These parts are slow and have no random choices, so only some seeds run them.
+    if (new Draws(context, CHOICE, LONG_FEED).oneIn(10))
+      for (const part of [longFeed, severalTargets]) await context.part(part);
+  },
+});
+
+async function withoutFaults(context: ScenarioContext): Promise<void> {
+  await copyAll(context, () => undefined);
+}
+
+async function withFaults(context: ScenarioContext): Promise<void> {
+  const { choices } = context.simulation;
+  await copyAll(context, (transaction) => FAULTS[choices.choose(CHOICE, 0, transaction, 2 * FAULTS.length)]);
+}
+
+/** Two copiers run at once, because one that seemed to have crashed is still working. */
+async function withAnotherCopier(context: ScenarioContext): Promise<void> {
+  const { choices } = context.simulation;
+  await copyAll(context, (transaction) =>
+    choices.choose(CHOICE, 0, transaction, 4) === 0 ? 'another copier' : undefined,
+  );
+}
+
+async function longFeed(context: ScenarioContext): Promise<void> {
+  const { copyChanges } = (await loadCode(context)).load('#labs/lab6c/copy-changes');
+  const transactions = longHistory(12);
+  const target = new ModelTarget(transactions);
+  const last = transactions.at(-1)!.commitTimestamp;
+  for (const found of [
+    { transactions, resolved: last },
+    { transactions: [], resolved: last + 1n },
+  ]) {
+    await copyChanges(target, found);
+    check(
+      target.position === found.resolved,
+      'copied once',
+      () =>
+        `copyChanges got ${quantity(found.transactions.length, 'transaction')}, and the resolved timestamp ` +
+        `${printTimestamp(found.resolved)}. Expected this position, found ${printTimestamp(target.position)}.`,
+      () => ({ unsafe: target.position > found.resolved, comparison: comparePosition(found.resolved, target) }),
+    );
+  }
+}
+
+/** Copies all transactions. After each fault a new copier starts, at or before the target's position. */
+async function copyAll(context: ScenarioContext, faultOf: (transaction: number) => TargetFault): Promise<void> {
+  const { simulation } = context;
+  let code = await loadCode(context);
+  const first = drawFirstTimestamp(context);
+  const { history } = randomHistory(context, TRANSACTIONS, first);
+  const target = new ModelTarget(history, faultOf);
+  target.position = first;
+  const end = history.at(-1)!.commitTimestamp + 5n;
+  for (let round = 1; target.position < end; round++) {
+    const draw = (what: number, bound: number): bigint => BigInt(simulation.choices.choose(CHOICE, round, what, bound));
+    const { position } = target;
+    const from = position - draw(1, 3) * 15n;
+    const to = from + 25n + draw(2, 50);
+    const resolved = to > end ? end : to;
+    const transactions = history.filter(({ commitTimestamp }) => commitTimestamp > from && commitTimestamp <= resolved);
+    const what =
+      `copyChanges: ${quantity(transactions.length, 'transaction')} after ${printTimestamp(from < 0n ? 0n : from)}; ` +
+      `resolved ${printTimestamp(resolved)}`;
+    const { copyChanges: copy } = code.load('#labs/lab6c/copy-changes');
+    const isDone = await tracedCall({ simulation, actor: 'copier' }, { call: () => what }, () =>
+      copied(target, () => copy(target, { transactions, resolved })),
+    );
+    if (!isDone) code = code.fresh();
+    const expected = [position, target.copiedByOthers].reduce((max, other) => (other > max ? other : max), resolved);
+    check(
+      !isDone || target.position === expected,
+      'copied once',
+      () =>
+        `The target had all changes up to ${printTimestamp(position)}, and was given those up to ` +
+        `${printTimestamp(resolved)}. Expected the position ${printTimestamp(expected)}, found ` +
+        `${printTimestamp(target.position)}.`,
+      () => ({ unsafe: target.position > expected, comparison: comparePosition(expected, target) }),
+    );
+  }
+}
+
+/** @returns false if a call of the target has failed */
+async function copied(target: ModelTarget, copy: () => Promise<void>): Promise<boolean> {
+  const before = target.failures.length;
+  try {
+    await copy();
+  } catch (error) {
+    if (target.failures.includes(error as Error)) return false;
+    check(target.failures.length === before, 'copied once', () =>
+      describeHidden(target, `another one: ${String(error)}`),
+    );
+    throw error;
+  }
+  check(target.failures.length === before, 'copied once', () => describeHidden(target, 'no error'));
+  return true;
+}
+
+function comparePosition(expected: bigint, { position }: ModelTarget): ComparedValues[] {
+  return compareValues(printTimestamp(expected), printTimestamp(position), 'position');
+}
+
+function describeHidden({ failures }: ModelTarget, found: string): string {
+  return (
+    `A call of the target has failed: ${String(failures.at(-1))}. ` +
+    `Expected that copyChanges rejects with this error, found ${found}.`
+  );
+}
+
+export const copies = gradedTest('lab6c', 'copies', {
+  ...DEFAULTS,
+  title: 'A feed can leave out copies, so that two clusters that copy each other do not copy in a circle',
+  points: 4,
+  docsAnchor: 'copies',
+  async run(context) {
+    for (const part of [leftOut, included, inBothDirections]) await context.part(part);
+    for (const actor of [8, 9, 10])
+      await context.part((part) => followRandomRegion(part, actor, { copies: true, resolved: true }));
+  },
+});
+
+/** Builds a write record that has an origin, which marks it as copied from another cluster. */
+function copiedRecord(key: string, kind: WriteKind, start: bigint, commit: bigint): WriteOperation {
+  const record = committed(key, kind, start, commit) as Extract<WriteOperation, { type: 'put' }>;
+  return { ...record, value: encodeWrite({ kind, startTimestamp: start, origin: 1 }) };
+}
+
+const COPIED = [
+  committedPut('a', '1', 4n, 5n)[0]!,
+  copiedRecord('a', WriteKind.Put, 4n, 5n),
+  copiedRecord('b', WriteKind.Delete, 6n, 7n),
+];
+
+async function leftOut(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context, [...COPIED, ...committedPut('c', '1', 8n, 9n)]);
+  const feed = region.feed({ skipsCopies: true });
+  const property = 'copies';
+  await feed.expectNext({
+    changes: [changeAt('c', '1', 9n)],
+    property,
+    why: 'The feed skips copies. The records of "a" and "b" have an origin.',
+  });
+  region.lastTimestamp = 120n;
+  await region.apply(
+    committedPut('a', '2', 110n, 111n)[0]!,
+    copiedRecord('a', WriteKind.Put, 110n, 111n),
+    ...committedPut('b', '2', 112n, 113n),
+  );
+  await feed.expectNext({
+    changes: [changeAt('b', '2', 113n)],
+    property,
+    why: 'The feed skips copies. Since the last call, a copier has written "a", and a program has written "b".',
+  });
+}
+
+async function included(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context, COPIED);
+  const changes = [changeAt('a', '1', 5n), changeAt('b', undefined, 7n)];
+  await region
+    .feed()
+    .expectNext({ changes, property: 'copies', why: 'The feed does not skip copies. All records have an origin.' });
+}
+
+async function inBothDirections(context: ScenarioContext): Promise<void> {
+  const clusters = await TwoClusters.start(context);
+  await clusters.write('first', 'a', '1');
+  await clusters.write('second', 'b', '2');
+  await clusters.copyBothWays();
+  await clusters.write('first', 'b', '3');
+  await clusters.copyBothWays();
+  for (let round = 0; round < 3; round++) await clusters.copyBothWays();
+  clusters.check({ a: '1', b: '3' }, 3);
+}

@@ -1,0 +1,278 @@
+import { gradedTest } from '#grader/catalogue/define-test';
+import { printDistinctly, similarKeysUpTo } from '#grader/parts/scenarios/awkward-data';
+import {
+  MANY,
+  MANY_KEYS,
+  committed,
+  committedPut,
+  lockedBy,
+  removedValue,
+  rolledBack,
+  storedValue,
+  unlocked,
+} from '#grader/parts/scenarios/mvcc/records';
+import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
+import { spanner } from '#grader/parts/scenarios/references';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { WriteKind } from '#kit/mvcc/write';
+import { printTimestamp } from '#kit/timestamp';
+
+import { changeAt } from './scenarios/compare-changes';
+import { FeedRegion, type Moment } from './scenarios/feed-region';
+import { followRandomRegion } from './scenarios/random-region';
+import { locksOfTwoRegions } from './several-feeds';
+
+const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: spanner('section 4.1.3'), docsAnchor: 'the-resolved-timestamp' };
+
+export const oldestLock = gradedTest('lab6c', 'oldest-lock', {
+  ...DEFAULTS,
+  title: 'The resolved timestamp is held back by the oldest lock, and never decreases',
+  points: 10,
+  async run(context) {
+    for (const part of [
+      earlierLocks,
+      laterLocks,
+      repeatedLocks,
+      changedTwice,
+      lateLock,
+      withoutLocks,
+      similarLocks,
+      manyLocks,
+    ])
+      await context.part(part);
+    for (const actor of [3, 4, 5, 6, 7])
+      await context.part((part) => followRandomRegion(part, actor, { resolved: true }));
+    await context.part(locksOfTwoRegions);
+    await context.part(lockDuringCall);
+  },
+});
+
+async function earlierLocks(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context, [lockedBy('a', 60n), lockedBy('b', 50n), lockedBy('c', 70n)]);
+  const feed = region.feed({ from: 10n });
+  await feed.expectResolved(50n, 'The region had locks of the transactions 50, 60 and 70 when the feed began.');
+  await region.apply(unlocked('b'), rolledBack('b', 50n), removedValue('b', 50n));
+  await feed.expectResolved(60n, 'Transaction 50 was rolled back. The transactions 60 and 70 still have locks.');
+}
+
+async function laterLocks(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context);
+  const feed = region.feed();
+  await feed.next();
+  region.lastTimestamp = 120n;
+  await region.apply(
+    storedValue('a', '1', 110n),
+    lockedBy('a', 110n),
+    storedValue('b', '1', 110n),
+    lockedBy('b', 110n),
+  );
+  await feed.expectResolved(110n, 'Transaction 110 has locked "a" and "b".');
+  region.lastTimestamp = 130n;
+  await region.apply(committed('a', WriteKind.Put, 110n, 130n), unlocked('a'));
+  // The record of "a" tells a feed that "b" will be committed at 130, too.
+  await feed.expectResolved(110n, 'Transaction 110 has committed "a". Its lock of "b" is still there.', () => 129n);
+  await region.apply(committed('b', WriteKind.Put, 110n, 130n), unlocked('b'));
+  await region.expectPresent(feed, 'Transaction 110 has committed all of its keys, and there are no other locks.');
+}
+
+async function repeatedLocks(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context, [lockedBy('a', 90n)]);
+  const feed = region.feed();
+  await feed.next();
+  await region.apply(lockedBy('a', 90n, { ttlMs: 20_000 }));
+  await feed.expectResolved(90n, 'The client of transaction 90 has extended the TTL of its lock.');
+  await region.apply(unlocked('a'), rolledBack('a', 90n));
+  await region.expectPresent(feed, 'Transaction 90 was rolled back, and there are no other locks.');
+}
+
+/** A lock changes more than once between two calls: only its last state counts. */
+async function changedTwice(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context, [lockedBy('a', 90n)]);
+  const feed = region.feed();
+  await feed.next();
+  region.lastTimestamp = 120n;
+  await region.apply(committed('a', WriteKind.Delete, 90n, 110n), unlocked('a'));
+  await region.apply(lockedBy('a', 115n));
+  await feed.expectResolved(
+    115n,
+    'Since the last call, transaction 90 has unlocked "a", and then transaction 115 has locked it.',
+  );
+  region.lastTimestamp = 130n;
+  await region.apply(rolledBack('a', 115n), unlocked('a'));
+  await region.apply(lockedBy('a', 122n), lockedBy('b', 122n));
+  await region.apply(committed('a', WriteKind.Delete, 122n, 125n), unlocked('a'));
+  await region.apply(committed('b', WriteKind.Delete, 122n, 125n), unlocked('b'));
+  await region.expectPresent(
+    feed,
+    'Since the last call, transaction 115 was rolled back. ' +
+      'Then transaction 122 has locked "a" and "b", and has committed both. No lock is left.',
+  );
+}
+
+/** A transaction started before the resolved timestamp but takes its lock later, so it commits after that timestamp. */
+async function lateLock(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context);
+  const feed = region.feed({ from: 80n });
+  const { resolved } = await feed.next();
+  await region.apply(storedValue('a', '1', 70n), lockedBy('a', 70n));
+  await feed.expectResolved(
+    resolved,
+    `After the resolved timestamp ${printTimestamp(resolved)}, a slow client has locked "a" for transaction 70.`,
+  );
+  const other = region.feed({ from: resolved });
+  await other.expectResolved(
+    resolved,
+    `Another feed begins at ${printTimestamp(resolved)}. The region has a lock of transaction 70.`,
+  );
+}
+
+/** A lock that is newer than the timestamp of one call must still hold back the later calls. */
+async function lockDuringCall(context: ScenarioContext): Promise<void> {
+  for (const call of ['first', 'second']) {
+    const region = await FeedRegion.start(context);
+    const feed = region.feed();
+    if (call === 'second') await feed.next();
+    let start = 0n;
+    region.plan('after the first answer of the host', async () => {
+      start = region.allocate();
+      await region.apply(storedValue('a', '1', start), lockedBy('a', start));
+    });
+    await feed.next();
+    await region.endPlan();
+    await feed.expectResolved(
+      start,
+      `Transaction ${printTimestamp(start)} has started and locked "a" during the ${call} call of next(). ` +
+        'Its lock is still there.',
+    );
+  }
+}
+
+async function withoutLocks(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context, committedPut('a', '1', 5n, 6n));
+  await region.expectPresent(region.feed(), 'The region has no locks. The host has just allocated a timestamp.');
+}
+
+/**
+ * Two keys that are easy to confuse have locks. One feed finds them in the applied batches, and a later feed in its
+ * first scan.
+ */
+async function similarLocks(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context);
+  const feed = region.feed();
+  await feed.next();
+  for (const [one, other] of similarKeysUpTo(1_000)) {
+    const [older, newer] = [region.lastTimestamp + 10n, region.lastTimestamp + 20n];
+    region.lastTimestamp += 30n;
+    await region.apply(lockedBy(one, older), lockedBy(other, newer));
+    const why =
+      `Transaction ${older} has locked ${printDistinctly(one)}, and transaction ${newer} has locked another key, ` +
+      `${printDistinctly(other)}.`;
+    const later = region.feed();
+    for (const each of [feed, later]) await each.expectResolved(older, why);
+    await region.apply(unlocked(one), rolledBack(one, older));
+    for (const each of [feed, later])
+      await each.expectResolved(newer, `${why} Then transaction ${older} was rolled back.`);
+    await region.apply(unlocked(other), rolledBack(other, newer));
+  }
+}
+
+async function manyLocks(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context, [...MANY_KEYS.map((key) => lockedBy(key, 60n)), lockedBy('z', 50n)]);
+  const feed = region.feed();
+  await feed.expectResolved(
+    50n,
+    `Transaction 60 has locked ${MANY} keys, and transaction 50 has locked the last key, "z".`,
+  );
+  await region.apply(unlocked('z'), ...MANY_KEYS.slice(0, -1).map(unlocked));
+  await feed.expectResolved(60n, 'All keys were unlocked, except the last one of transaction 60.');
+}
+
+export const meanwhile = gradedTest('lab6c', 'meanwhile', {
+  ...DEFAULTS,
+  title: 'No change is missed if transactions commit while the feed waits for its host',
+  points: 10,
+  async run(context) {
+    for (const moment of MOMENTS)
+      for (const begin of [inOnePhase, inTwoPhases, inBothPhases])
+        await context.part(async () => {
+          for (const call of ['first', 'second'] as const)
+            await commitDuring(call, moment, { region: await FeedRegion.start(context), begin });
+        });
+  },
+});
+
+/**
+ * The moments during a call at which a transaction commits. An efficient feed awaits two host responses per call, but a
+ * feed that awaits more must not miss changes either.
+ */
+const MOMENTS: readonly Moment[] = [
+  'after the first answer of the host',
+  'after the second answer of the host',
+  'after the third answer of the host',
+  'after read() has taken its batches, and before it has opened the reader',
+];
+
+/**
+ * Starts a transaction before the feed's call.
+ * @returns a function that commits it and returns the commit timestamp
+ */
+type Begin = (region: FeedRegion) => Promise<() => Promise<bigint>>;
+
+const inOnePhase: Begin = async (region) => async () => {
+  const [start, commit] = [region.allocate(), region.allocate()];
+  await region.apply(...committedPut('a', '1', start, commit));
+  return commit;
+};
+
+/**
+ * A transaction that locks its key and gets its commit timestamp before the feed's call, and commits during the call.
+ */
+const inTwoPhases: Begin = async (region) => {
+  const start = region.allocate();
+  await region.apply(storedValue('a', '1', start), lockedBy('a', start));
+  const commit = region.allocate();
+  return async () => {
+    await region.apply(committed('a', WriteKind.Put, start, commit), unlocked('a'));
+    return commit;
+  };
+};
+
+/**
+ * A transaction that gets its start timestamp before the feed's call, and both locks and commits its key during the
+ * call.
+ */
+const inBothPhases: Begin = async (region) => {
+  const start = region.allocate();
+  return async () => {
+    await region.apply(storedValue('a', '1', start), lockedBy('a', start));
+    const commit = region.allocate();
+    await region.apply(committed('a', WriteKind.Put, start, commit), unlocked('a'));
+    return commit;
+  };
+};
+
+/**
+ * Commits a transaction during a call. The checked feed verifies that no change arrives after the resolved timestamp
+ * has passed it.
+ */
+async function commitDuring(
+  call: 'first' | 'second',
+  moment: Moment,
+  { region, begin }: { readonly region: FeedRegion; readonly begin: Begin },
+): Promise<void> {
+  const feed = region.feed();
+  if (call === 'second') await feed.next();
+  const end = await begin(region);
+  let commit = 0n;
+  region.plan(moment, async () => void (commit = await end()));
+  const { changes } = await feed.next();
+  await region.endPlan();
+  const why =
+    `A transaction has committed "a" during the ${call} call of next(): ${moment}. ` +
+    'This call did not return the change, so the next one must.';
+  if (changes.length === 0) await feed.expectNext({ changes: [changeAt('a', '1', commit)], why });
+  await region.expectPresent(
+    feed,
+    `A transaction has committed "a" during the ${call} call of next(): ${moment}. No lock is left.`,
+  );
+}

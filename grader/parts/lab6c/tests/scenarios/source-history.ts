@@ -1,0 +1,82 @@
+import { drawKeys, drawValue } from '#grader/parts/scenarios/awkward-data';
+import { Draws } from '#grader/parts/scenarios/draws';
+import { MANY_KEYS } from '#grader/parts/scenarios/mvcc/records';
+import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
+import { type Purpose, purpose } from '#harness/simulation/choices/choices';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { NodeCode } from '#harness/scenario/node-code';
+import { bytesOf, copyBytes } from '#kit/bytes';
+import type { Change, ChangedTransaction } from '#kit/changes/change';
+import { transactionsOf } from '#grader/parts/scenarios/changes/committed-changes';
+
+const KEY: Purpose = purpose('changes: key');
+const DATA: Purpose = purpose('changes: awkward data');
+const KEY_COUNT = 13;
+
+/** A change for scripted tests. @param value `undefined`: the key was deleted */
+export function change(key: string, value: string | undefined, start: bigint, commit: bigint): Change {
+  return {
+    key: bytesOf(key),
+    value: value === undefined ? undefined : bytesOf(value),
+    startTimestamp: start,
+    commitTimestamp: commit,
+  };
+}
+
+export interface SourceHistory {
+  /** The 13 keys that the transactions choose from, in ascending order. */
+  readonly keys: readonly Uint8Array[];
+  readonly history: readonly ChangedTransaction[];
+}
+
+/**
+ * Random transactions, each with one to three keys. Their commit timestamps are up to 20 apart, and some are adjacent.
+ * A transaction can start before the commit of earlier ones. Most values name their transaction.
+ * @param from all commit timestamps are above it
+ */
+export function randomHistory(context: ScenarioContext, count: number, from: bigint): SourceHistory {
+  const data = new Draws(context, DATA);
+  const keys = drawKeys(data, KEY_COUNT);
+  let draws = 0;
+  const draw = (bound: number): number => context.simulation.choices.choose(KEY, 0, ++draws, bound);
+  const used = new Set<bigint>();
+  let commit = from + 20n;
+  const changes = Array.from({ length: count }, (_, i) => {
+    commit += data.oneOf([1n, 5n, 14n, 20n]);
+    let start = commit - data.oneOf([1n, 5n, 15n]);
+    while (used.has(start)) start--;
+    used.add(start).add(commit);
+    const written = new Set(Array.from({ length: 1 + draw(3) }, () => keys[draw(keys.length)]!));
+    return [...written].map((key, place): Change => {
+      const value = data.oneIn(5) ? drawValue(data) : bytesOf(`v${i + 1}.${place}`);
+      return {
+        key: copyBytes(key),
+        value: draw(4) === 0 ? undefined : value,
+        startTimestamp: start,
+        commitTimestamp: commit,
+      };
+    });
+  });
+  return { keys, history: transactionsOf(changes.flat()) };
+}
+
+/**
+ * Draws a small or a realistic first timestamp. Small ones are easy to read. Realistic ones expose a solution that
+ * converts them to `number` and loses precision.
+ */
+export function drawFirstTimestamp(context: ScenarioContext): bigint {
+  return new Draws(context, DATA, 1).oneOf([0n, LARGE]);
+}
+
+/** One transaction with many keys, and then `count` transactions with one key. */
+export function longHistory(count: number): readonly ChangedTransaction[] {
+  const later = Array.from({ length: count }, (_, i) => change('a', `${i}`, BigInt(10 + 2 * i), BigInt(11 + 2 * i)));
+  return transactionsOf([...MANY_KEYS.map((key) => change(key, 'x', 4n, 5n)), ...later]);
+}
+
+/** Loads the solution's modules, without a disk. */
+export async function loadCode(context: ScenarioContext): Promise<NodeCode> {
+  const store = context.store((_, code) => Promise.resolve(code));
+  await store.start();
+  return store.service!;
+}

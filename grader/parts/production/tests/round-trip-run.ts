@@ -1,0 +1,92 @@
+/**
+ * Transactions share a few keys, so that their requests queue behind a held wait. The run has no SQL and no change
+ * feed, which makes it cheap enough for many round trips.
+ */
+import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
+import { Draws } from '#grader/parts/scenarios/draws';
+import { RegionOperator } from '#grader/parts/scenarios/regions/region-operator';
+import type { Draw, TransactionKind } from '#grader/parts/scenarios/transactions/transaction-kinds';
+import { TransactionWorkload } from '#grader/parts/scenarios/transactions/transaction-workload';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { purpose } from '#harness/simulation/choices/choices';
+import { bytesOf, concatBytes } from '#kit/bytes';
+import { lockKey } from '#kit/mvcc/keys';
+
+import { startProduction } from './production-cluster';
+import { nowMs } from './production-run';
+
+const KEYS = purpose('round trips: how many keys');
+
+/** With one key, all writers wait behind each other. With more keys, some of them get through to the next leader. */
+const KEY_COUNTS = [1, 1, 2, 2, 3, 6];
+
+const BUSY_MS = 5_000;
+const LONGEST_FAULT_MS = 1_000;
+
+/** Patient clients all end up behind the held wait. Impatient ones leave, and see what the next leader has. */
+const IMPATIENT = { tryTimeoutMs: 80, retryDelayMaxMs: 20 };
+
+export async function runRoundTrips(context: ScenarioContext): Promise<void> {
+  const cluster = await startProduction(context, { stores: 3 });
+  const { group } = cluster;
+  const keys = Array.from({ length: new Draws(context, KEYS).oneOf(KEY_COUNTS) }, (_, i) => `hot/${i + 1}`);
+  const { read, scan, update, overwrite } = kindsOn(keys);
+  const writers = new TransactionWorkload(context, cluster, {
+    clients: 5,
+    everyMs: 250,
+    kinds: [update, overwrite, overwrite],
+    crashOneOf: 20,
+  });
+  const readers = new TransactionWorkload(context, cluster, {
+    clients: 2,
+    everyMs: 80,
+    kinds: [read, scan],
+    patience: IMPATIENT,
+  });
+  await writers.open();
+  const untilMs = nowMs(context) + BUSY_MS;
+  // The operator sends only the orders of tactics.
+  const operator = new RegionOperator(context, group, {
+    untilMs: 0,
+    mix: ['change peer', 'split', 'transfer'],
+    splitKeys: keys.map((key) => lockKey(concatBytes(TRANSACTION_PREFIX, bytesOf(key)))),
+    everyMs: BUSY_MS,
+  });
+  context.injectFaults(group.nodes, { untilMs, longestMs: LONGEST_FAULT_MS });
+  const healed = context.simulation.sleep(BUSY_MS).then(() => context.heal());
+  await Promise.all([writers.run(untilMs), readers.run(untilMs), operator.run(), healed]);
+  await writers.finish();
+}
+
+function kindsOn(keys: readonly string[]): Record<'read' | 'scan' | 'update' | 'overwrite', TransactionKind> {
+  const some = (draw: Draw): Set<string> =>
+    new Set(Array.from({ length: 1 + draw(3) }, () => keys[draw(keys.length)]!));
+  return {
+    read: {
+      name: 'read some keys',
+      async run(transaction, draw) {
+        for (const key of some(draw)) await transaction.get(key);
+      },
+    },
+    scan: {
+      name: 'scan the keys',
+      run: async (transaction) => void (await transaction.scan({ start: keys[0]!, limit: keys.length })),
+    },
+    update: {
+      name: 'read and write some keys',
+      async run(transaction, draw, writer) {
+        for (const key of some(draw)) {
+          if ((await transaction.get(key)) !== null && draw(8) === 0) transaction.delete(key);
+          else transaction.put(key, writer);
+        }
+      },
+    },
+    // Without a read, no barrier keeps the transaction from reaching the latches.
+    overwrite: {
+      name: 'write some keys',
+      async run(transaction, draw, writer) {
+        for (const key of some(draw)) transaction.put(key, writer);
+      },
+    },
+  };
+}

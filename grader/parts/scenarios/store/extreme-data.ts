@@ -1,0 +1,50 @@
+/** Data at the limits: very many items, very large values, and keys at the ends of the key space. */
+import { sortedDistinct } from '#grader/parts/scenarios/awkward-data';
+import { MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import type { ScenarioContext } from '#harness/scenario/context';
+import type { Setting } from '#harness/scenario/settings';
+import { bytesOf } from '#kit/bytes';
+import type { KeyValue, WriteOperation } from '#kit/engine';
+import { MAX_KEY_BYTES } from '#kit/limits';
+import { raftStateKey, storeIdentKey } from '#kit/store/layout';
+
+/** `MANY_ITEMS` for a test with this number of seeds. Its case is expensive, so just one of the seeds runs it. */
+export function manyItemsOnce(seeds: number): Setting<boolean> {
+  const drawing = seeds - Math.ceil(seeds / 3);
+  return { ...MANY_ITEMS, values: Array.from({ length: drawing }, (_, i) => i === drawing - 1) };
+}
+
+export const MIB = 2 ** 20;
+
+/** A number of items above the limits that a solution is likely to have. */
+export function itemCount(context: ScenarioContext, usual = 4_200): number {
+  return context.inputs.size('many items', usual);
+}
+
+/** Small entries, in ascending order of their keys, which begin with the letter `prefix`. No two values are equal. */
+export function numberedEntries(prefix: string, count: number): KeyValue[] {
+  return Array.from({ length: count }, (_, i) => {
+    const key = Uint8Array.of(prefix.charCodeAt(0), i >> 8, i & 0xff);
+    return { key, value: key.slice(1) };
+  });
+}
+
+/** An entry whose value has this length. Values of different lengths differ in most bytes. */
+export function largeEntry(key: string, length: number): KeyValue {
+  return { key: bytesOf(key), value: new Uint8Array(length).fill(1 + (length % 251)).fill(0xff, -1) };
+}
+
+export function putsOf(cf: string, entries: readonly KeyValue[]): WriteOperation[] {
+  return entries.map(({ key, value }) => ({ type: 'put', cf, key, value }));
+}
+
+/**
+ * In ascending order: the empty key, runs of 0x00 and of 0xff up to the longest legal key, and keys that look like a
+ * store's own records or like a key with its column family.
+ */
+export function extremeKeys(): readonly Uint8Array[] {
+  const runs = [0, 1, 8, 9, 257, MAX_KEY_BYTES].flatMap((length) =>
+    [0x00, 0xff].map((byte) => new Uint8Array(length).fill(byte)),
+  );
+  return sortedDistinct([...runs, storeIdentKey(), raftStateKey(1), ...['k', 'lock_k', 'lock/k'].map(bytesOf)]);
+}
