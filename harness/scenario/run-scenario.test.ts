@@ -39,3 +39,17 @@ test('fresh modules leave the trace unchanged, and count as progress for the wat
   const { traceHash, beats } = await reloading(0);
   expect(await reloading(3)).toEqual({ traceHash, beats: beats + 3 });
 });
+
+test('work that takes longer than `within` allows is stuck, and the message names what waits', async () => {
+  const { failure } = await runStores(async (context) => {
+    const store = context.store(async () => ({ answer: () => new Promise<never>(() => undefined) }));
+    await store.start();
+    await context.within(1000, 'recovery', context.client().call(store, 'get x', 'answer', undefined));
+  });
+  expect(failure?.verdict).toBe('stuck');
+  expect(failure?.message.split('\n')).toEqual([
+    'recovery: not done after 1000 ms of virtual time without faults.',
+    '  still waiting: client 1: get x on store 1',
+    expect.stringMatching(/^ {2}store 1 last did: start /),
+  ]);
+});

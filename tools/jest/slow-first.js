@@ -7,8 +7,8 @@ const { default: Sequencer } = require('@jest/test-sequencer');
 /** The test files that take longest, the longest first. */
 const SLOW = `
   edition optional-labs two-sided screens pages package production next results variations contracts written-code
-  playground figures equal-results runner course data own-tests cheats no-false-advice sql shrunk cluster-changes
-  class watch cluster kv lab docs primary-backup elsewhere cluster-bench scripts language`
+  playground figures equal-results runner course data own-tests cheats no-false-advice sql cluster-changes
+  class watch cluster kv lab docs elsewhere cluster-bench scripts language`
   .trim()
   .split(/\s+/);
 

@@ -51,8 +51,8 @@ const oneWay = Object.entries(ORDER).flatMap(([top, layers]) =>
   })),
 );
 
-/** The code with which any protocol can be simulated. `primary-backup` is such a protocol. */
-const CORE = '^harness/(simulation/|scenario/[^/]+$|shrinking/|testing/primary-backup/)';
+/** The code with which any protocol can be simulated. */
+const CORE = '^harness/(simulation/|scenario/[^/]+$|shrinking/)';
 
 /** The code of Raft, the store and SQL, and the hosts and checkers for it. */
 const DATABASE = [

@@ -1,9 +1,7 @@
 /** Goal: the debugger shows the same run that is graded, and a run with the user's decisions can be reproduced. */
 import type { Goal, Moment, Opened } from '#cli/debug/messages';
 import { EDITION } from '#grader/catalogue/course';
-import { codeOf } from '#harness/testing/primary-backup/code-of';
-import { AnswersBeforeReplication } from '#harness/testing/primary-backup/mistaken-primaries';
-import { primaryBackup } from '#harness/testing/primary-backup/scenario';
+import { NO_SOLUTION, replicatedSet } from '#grader/lab/testing/replicated-set';
 import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import { combineHashes } from '#harness/trace/hash';
@@ -13,14 +11,11 @@ import { allowedIn } from './allowed-faults';
 import { WorkerSession } from './session';
 
 const SEED = 3;
-/** Limits the clients to a few operations, because a short run is enough for these tests. */
-const SMALL = {
-  operations: Object.fromEntries([1, 2, 3, 4].flatMap((client) => [1, 2].map((number) => [`${client}.${number}`, 0]))),
-};
-const SCENARIO = { ...primaryBackup({}, []), title: 'a replicated register' };
+const SCENARIO = replicatedSet();
 
-function open(code = codeOf()): WorkerSession {
-  return new WorkerSession({ course: EDITION, folders: {}, test: SCENARIO, code, seed: SEED, variation: SMALL });
+function open(): WorkerSession {
+  const run = { test: SCENARIO, code: NO_SOLUTION, seed: SEED, variation: {} };
+  return new WorkerSession({ course: EDITION, folders: {}, ...run });
 }
 
 async function show(session: WorkerSession, step: number, decisions: readonly DecisionAt[] = []): Promise<Moment> {
@@ -28,14 +23,14 @@ async function show(session: WorkerSession, step: number, decisions: readonly De
 }
 
 /** Runs the same decisions without the debugger, as `grade --replay` does. */
-function replay(decisions: readonly DecisionAt[], code = codeOf()): Promise<RunResult> {
-  return runScenario(SCENARIO, { seed: SEED, code, keepEvents: false, variation: { ...SMALL, decisions } });
+function replay(decisions: readonly DecisionAt[]): Promise<RunResult> {
+  return runScenario(SCENARIO, { seed: SEED, code: NO_SOLUTION, keepEvents: false, variation: { decisions } });
 }
 
 test('without decisions, each step and the end are those of the graded run', async () => {
   const session = open();
   const { steps } = (await session.open()) as Opened;
-  const graded = await runScenario(SCENARIO, { seed: SEED, code: codeOf(), keepEvents: false, variation: SMALL });
+  const graded = await runScenario(SCENARIO, { seed: SEED, code: NO_SOLUTION, keepEvents: false });
   const end = await show(session, steps);
   expect([steps, end.traceHash, end.end?.verdict]).toEqual([graded.events, combineHashes([graded.traceHash]), 'pass']);
   const forwards = [await show(session, 40), await show(session, 41), await show(session, 42)];
@@ -71,8 +66,8 @@ test('a message can be dropped, duplicated and delayed', async () => {
   };
   expect(await kindsOf({ step: 41, do: 'drop', event: event.id })).toEqual(['drop']);
   expect(await kindsOf({ step: 41, do: 'duplicate', event: event.id })).toEqual(['receive', 'receive']);
-  const delayed = await show(session, 41, [{ step: 41, do: 'delay', event: event.id, ms: 20 }]);
-  expect(delayed.pending.find(({ messages }) => messages?.[0] === message)!.at).toBe(event.at + 20_000);
+  const { trace } = await show(session, Infinity, [{ step: 41, do: 'delay', event: event.id, ms: 20 }]);
+  expect(trace.find(({ kind, data }) => kind === 'receive' && data.message === message)!.at).toBe(event.at + 20_000);
 });
 
 test('stores crash, restart and pause, links are cut, and everything heals', async () => {
@@ -106,8 +101,8 @@ test('a store is cut off from all others, and connected again', async () => {
   expect(connected.links.filter(({ isCut }) => isCut)).toEqual([]);
 });
 
-test('a run continues until a goal is reached, or until a violation', async () => {
-  const session = open(codeOf({ Primary: AnswersBeforeReplication }));
+test('a run continues until a goal is reached', async () => {
+  const session = open();
   const until = async (step: number, goal: Goal): Promise<Moment> =>
     (await session.answer({ kind: 'until', step, decisions: [], knownSteps: step, goal })) as Moment;
   const answered = await until(10, { kind: 'answer' });
@@ -119,7 +114,7 @@ test('a run continues until a goal is reached, or until a violation', async () =
 });
 
 test('a test offers only the faults that it declares, and none after it has ended its faults', () => {
-  const test = { ...SCENARIO, faults: ['partition', 'slow disk'] } as const;
+  const test = { ...SCENARIO, usesLabApi: undefined, faults: ['partition', 'slow disk'] } as const;
   const [during, after] = [false, true].map((hasHealed) => allowedIn(test, { hasHealed }));
   expect([...during!.decisions]).toEqual(['run', 'heal', 'drop', 'isolate', 'rejoin', 'cut', 'connect']);
   expect(during!.limit).toBe('This test allows only these faults: lost messages, cut links.');
@@ -133,7 +128,7 @@ test.each(['lab2ac/free-run-5-1', 'lab2b/everything'])('if %s fails at its start
     faults: [],
     run: () => Promise.reject(new NotImplemented('lab2a: becomeFollower')),
   };
-  const session = new WorkerSession({ course: EDITION, folders: {}, test, code: codeOf(), seed: 1, variation: {} });
+  const session = new WorkerSession({ course: EDITION, folders: {}, test, code: NO_SOLUTION, seed: 1, variation: {} });
   const message = 'The run has ended before its first event. not implemented yet: lab2a: becomeFollower';
   expect(await session.open()).toEqual({ kind: 'refused', message });
 });

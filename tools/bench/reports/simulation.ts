@@ -1,10 +1,10 @@
 /** Prints the benchmarks of the simulation and its checkers. */
 import { UsageError } from '#grader/usage-error';
 import { benchLinearizability } from '#harness/checkers/linearizability/linearizability.bench';
-import { run as soakProtocol } from '#harness/testing/primary-backup/soak';
 import { TypeKVError } from '#kit/errors';
 import { manyRegions } from '#tools/bench/many-regions';
 import { pingPong } from '#tools/bench/ping-pong';
+import { repeatSeeds } from '#tools/bench/repeat-seeds';
 import { storeSimulation } from '#tools/bench/store-simulation';
 import { commitLatencies, transactionsPerSecond } from '#tools/bench/transactions';
 
@@ -50,19 +50,11 @@ export async function benchTransactions(): Promise<void> {
 
 const PROTOCOL_SEEDS = 10_000;
 
-/**
- * Simulates a replicated register under all faults, and runs each seed twice. No run should fail, and both runs should
- * have the same trace hash.
- */
 export async function benchProtocol(): Promise<void> {
   const begun = process.hrtime.bigint();
-  const seconds = (): number => Number(process.hrtime.bigint() - begun) / 1e9;
-  await soakProtocol({
-    firstSeed: 1,
-    seeds: PROTOCOL_SEEDS,
-    print: (line) => process.stdout.write(`${line}\n`),
-    seconds,
-  });
+  const { events, hash } = await repeatSeeds(PROTOCOL_SEEDS);
+  const seconds = (Number(process.hrtime.bigint() - begun) / 1e9).toFixed(1);
+  process.stdout.write(`seeds 1 to ${PROTOCOL_SEEDS}, each twice: ${events} events, ${seconds} s, hash ${hash}\n`);
 }
 
 /** @throws UsageError if a published history cannot be read */
