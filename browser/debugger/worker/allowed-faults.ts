@@ -3,22 +3,47 @@ import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Scenario } from '#harness/scenario/scenario';
 import type { Decision } from '#harness/simulation/decisions/decision';
-import type { FaultKind } from '#harness/simulation/faults/kinds';
+import type { FaultKind, TimedFault } from '#harness/simulation/faults/kinds';
 
 export type DebuggedTest = Scenario & Partial<Pick<SimulatedTest, 'origin' | 'usesLabApi' | 'method'>>;
 
-export const DELAYS: readonly FaultKind[] = ['delay', 'reordering', 'clog', 'slow store'];
+/** The faults that the user can inject, and the decisions that do so. */
+const FAULTS = [
+  { name: 'lost messages', decisions: ['drop'] },
+  { name: 'duplicates', decisions: ['duplicate'] },
+  { name: 'delays', decisions: ['delay'] },
+  { name: 'crashes', decisions: ['crash', 'restart'] },
+  { name: 'pauses', decisions: ['pause', 'resume'] },
+  { name: 'cut links', decisions: ['isolate', 'rejoin', 'cut', 'connect'] },
+] as const;
 
-/** A test that has one of the `kinds` of faults also survives the `decisions`. */
-const FAULTS: readonly { name: string; decisions: readonly Decision['do'][]; kinds: readonly FaultKind[] }[] = [
-  { name: 'lost messages', decisions: ['drop'], kinds: ['loss', 'cut', 'partition'] },
-  { name: 'duplicates', decisions: ['duplicate'], kinds: ['duplication'] },
-  { name: 'delays', decisions: ['delay'], kinds: DELAYS },
-  // A test with the kind `power failure` expects it only in the stages that it has chosen.
-  { name: 'crashes', decisions: ['crash', 'restart'], kinds: ['crash'] },
-  { name: 'pauses', decisions: ['pause', 'resume'], kinds: ['pause'] },
-  { name: 'cut links', decisions: ['isolate', 'rejoin', 'cut', 'connect'], kinds: ['cut', 'partition'] },
-];
+interface UserFault {
+  readonly name: (typeof FAULTS)[number]['name'];
+  readonly decisions: readonly Decision['do'][];
+}
+
+/**
+ * A test that has a kind of fault also survives these faults of the user. The type demands a row for each new kind.
+ * Other kinds allow nothing. For example, a test expects a `power failure` only in the stages that it has chosen.
+ */
+const SURVIVED: Partial<Record<FaultKind, readonly UserFault['name'][]>> = {
+  clock: [],
+  clog: ['delays'],
+  crash: ['crashes'],
+  'crash after send': [],
+  cut: ['lost messages', 'cut links'],
+  delay: ['delays'],
+  'disk error': [],
+  duplication: ['duplicates'],
+  ghosts: [],
+  hold: [],
+  loss: ['lost messages'],
+  partition: ['lost messages', 'cut links'],
+  pause: ['pauses'],
+  reordering: ['delays'],
+  'slow disk': [],
+  'slow store': ['delays'],
+} satisfies Record<TimedFault['kind'], unknown>;
 
 export interface Allowed {
   readonly decisions: ReadonlySet<Decision['do']>;
@@ -47,9 +72,15 @@ export function allowedIn(test: DebuggedTest, { hasHealed }: Pick<ScenarioContex
 /** Whether one of the decisions is a fault that the test does not declare. */
 export function hasUndeclaredFault(test: DebuggedTest, decisions: readonly Decision[]): boolean {
   const declared = declaredFaults(test);
-  return FAULTS.some((fault) => !declared.includes(fault) && decisions.some((one) => fault.decisions.includes(one.do)));
+  const undeclared: readonly UserFault[] = FAULTS.filter((fault) => !declared.includes(fault));
+  return undeclared.some((fault) => decisions.some((one) => fault.decisions.includes(one.do)));
 }
 
-function declaredFaults({ faults }: DebuggedTest): typeof FAULTS {
-  return FAULTS.filter(({ kinds }) => kinds.some((kind) => faults.includes(kind)));
+/** Whether a test with these kinds of faults also survives this fault of the user. */
+export function survives(kinds: readonly FaultKind[], fault: UserFault['name']): boolean {
+  return kinds.some((kind) => SURVIVED[kind]?.includes(fault) === true);
+}
+
+function declaredFaults({ faults }: DebuggedTest): readonly UserFault[] {
+  return FAULTS.filter(({ name }) => survives(faults, name));
 }

@@ -6,7 +6,7 @@ import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
 import type { RunVariation, ScenarioContext } from '#harness/scenario/context';
 
-import { DELAYS, type DebuggedTest, allowedIn } from './allowed-faults';
+import { type DebuggedTest, allowedIn, survives } from './allowed-faults';
 import type { SteppedRunOptions } from './stepped-run';
 
 /**
@@ -112,8 +112,7 @@ function otherDecisions(
   if (next?.subject === undefined) return [];
   const { subject } = next;
   const actor = actorOf(subject);
-  const latest =
-    next.at + (DELAYS.some((kind) => faults.includes(kind)) ? LATENESS_MAX.withDelays : LATENESS_MAX.without);
+  const latest = next.at + (survives(faults, 'delays') ? LATENESS_MAX.withDelays : LATENESS_MAX.without);
   const rivals = decided
     .channels()
     .filter(({ subject: other, events }) => actorOf(other) === actor && events[0] !== next && events[0]!.at <= latest);

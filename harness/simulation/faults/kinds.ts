@@ -1,8 +1,9 @@
 import type { FaultDefinition, FaultDescription } from '#harness/simulation/faults/fault-definition';
-import { asymmetricPartition } from '#harness/simulation/faults/kinds/asymmetric-partition';
 import { clock } from '#harness/simulation/faults/kinds/clock';
+import { stall } from '#harness/simulation/faults/kinds/clog';
 import { crash } from '#harness/simulation/faults/kinds/crash';
 import { crashAfterSend } from '#harness/simulation/faults/kinds/crash-after-send';
+import { asymmetricPartition } from '#harness/simulation/faults/kinds/cut';
 import { delay } from '#harness/simulation/faults/kinds/delay';
 import { diskError } from '#harness/simulation/faults/kinds/disk-error';
 import { duplication } from '#harness/simulation/faults/kinds/duplication';
@@ -17,7 +18,6 @@ import { reordering } from '#harness/simulation/faults/kinds/reordering';
 import { type RequestFault, requestFault } from '#harness/simulation/faults/kinds/request';
 import { slowDisk } from '#harness/simulation/faults/kinds/slow-disk';
 import { slowStore } from '#harness/simulation/faults/kinds/slow-store';
-import { stall } from '#harness/simulation/faults/kinds/stall';
 import { ambush } from '#harness/simulation/faults/tactics/ambush';
 import { chase } from '#harness/simulation/faults/tactics/chase';
 import { duel } from '#harness/simulation/faults/tactics/duel';
@@ -68,6 +68,9 @@ type FaultOf<Definition> = Definition extends FaultDefinition<infer Fault> ? Fau
 export type Fault = FaultOf<(typeof DEFINITIONS)[number]> | FileFault | RequestFault | Interception;
 
 export type FaultKind = Fault['kind'];
+
+/** The faults that happen at a time which the seed chooses. These are all of `DEFINITIONS`, except the tactics. */
+export type TimedFault = FaultOf<Exclude<(typeof DEFINITIONS)[number], { readonly tacticsMax: number }>>;
 
 /**
  * The faults of one run, as data: drawn before the run, printed with a failure, replayed and shrunk. Times are virtual

@@ -1,6 +1,6 @@
 import type { Address } from '#harness/simulation/address';
 import type { FaultDefinition, FaultEnvironment } from '#harness/simulation/faults/fault-definition';
-import type { StallFault } from '#harness/simulation/faults/kinds/stall';
+import type { StallFault } from '#harness/simulation/faults/kinds/clog';
 
 /**
  * A store loses its power right after a message has left, before its disk completes anything else, and restarts at

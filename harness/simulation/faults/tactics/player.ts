@@ -1,8 +1,9 @@
 import { type Address, actorName, isClient, isStore } from '#harness/simulation/address';
 import type { Window } from '#harness/simulation/faults/conditions';
 import type { FaultData, FaultEnvironment } from '#harness/simulation/faults/fault-definition';
-import type { AsymmetricPartitionFault } from '#harness/simulation/faults/kinds/asymmetric-partition';
+import type { StallFault } from '#harness/simulation/faults/kinds/clog';
 import type { CrashFault } from '#harness/simulation/faults/kinds/crash';
+import type { AsymmetricPartitionFault } from '#harness/simulation/faults/kinds/cut';
 import type { DiskErrorFault } from '#harness/simulation/faults/kinds/disk-error';
 import type { DuplicationFault } from '#harness/simulation/faults/kinds/duplication';
 import type { GhostsFault } from '#harness/simulation/faults/kinds/ghosts';
@@ -11,7 +12,6 @@ import type { LossFault } from '#harness/simulation/faults/kinds/loss';
 import type { PartitionFault } from '#harness/simulation/faults/kinds/partition';
 import type { ReorderingFault } from '#harness/simulation/faults/kinds/reordering';
 import type { SlowDiskFault } from '#harness/simulation/faults/kinds/slow-disk';
-import type { StallFault } from '#harness/simulation/faults/kinds/stall';
 import { MICROSECONDS_PER_MILLISECOND, type Simulation } from '#harness/simulation/simulation';
 import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 

@@ -23,8 +23,12 @@ interface Tactic<Fault extends TacticData> extends Pick<FaultDefinition<Fault>, 
   play(fault: Fault, player: TacticPlayer): Promise<void>;
 }
 
+export interface TacticDefinition<Fault extends TacticData> extends FaultDefinition<Fault> {
+  readonly tacticsMax: number;
+}
+
 /** Defines a kind of fault that reacts to observations. */
-export function tactic<Fault extends TacticData>(definition: Tactic<Fault>): FaultDefinition<Fault> {
+export function tactic<Fault extends TacticData>(definition: Tactic<Fault>): TacticDefinition<Fault> {
   const { kind, draw, countMax } = definition;
   const describe = (fault: Fault): string => `tactic "${kind}": ${definition.describe(fault)}`;
   return {
