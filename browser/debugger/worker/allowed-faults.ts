@@ -22,11 +22,13 @@ interface UserFault {
   readonly decisions: readonly Decision['do'][];
 }
 
+type Names = readonly UserFault['name'][];
+
 /**
  * A test that has a kind of fault also survives these faults of the user. The type demands a row for each new kind.
  * Other kinds allow nothing. For example, a test expects a `power failure` only in the stages that it has chosen.
  */
-const SURVIVED: Partial<Record<FaultKind, readonly UserFault['name'][]>> = {
+const SURVIVED: Record<TimedFault['kind'], Names> & Partial<Record<FaultKind, Names>> = {
   clock: [],
   clog: ['delays'],
   crash: ['crashes'],
@@ -43,7 +45,7 @@ const SURVIVED: Partial<Record<FaultKind, readonly UserFault['name'][]>> = {
   reordering: ['delays'],
   'slow disk': [],
   'slow store': ['delays'],
-} satisfies Record<TimedFault['kind'], unknown>;
+};
 
 export interface Allowed {
   readonly decisions: ReadonlySet<Decision['do']>;
