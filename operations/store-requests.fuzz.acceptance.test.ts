@@ -12,7 +12,7 @@ import { SQL_PREFIX, TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { TinyKvClient, TinyKvService } from '#cluster/services/gen/tinykvpb';
 import { MEMBER_METHODS, SCHEDULER_METHODS } from '#cluster/services/scheduler-methods';
 import { STORE_METHODS } from '#cluster/services/store-methods';
-import type { RandomIntegers } from '#harness/checkers/linearizability/random/random-integers';
+import type { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 import { fuzz, mutatedBytes } from '#harness/testing/fuzz';
 import { requireModule } from '#harness/testing/require-module';
 import { bytesOf, concatBytes } from '#kit/bytes';

@@ -1,5 +1,5 @@
 /** Runs the seeds of a fuzz test, in a file `*.fuzz.acceptance.test.ts`. See tests/README.md. */
-import { RandomIntegers } from '#harness/checkers/linearizability/random/random-integers';
+import { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 
 /**
  * Calls `check` with the seeds from 1 to `seeds`. With the variable `FUZZ_SECONDS`, it continues with more seeds for

@@ -9,7 +9,7 @@ import { Readable } from 'node:stream';
 
 import { SQL_PREFIX } from '#cluster/keys/key-ranges';
 import { PROJECT_ROOT } from '#grader/root';
-import type { RandomIntegers } from '#harness/checkers/linearizability/random/random-integers';
+import type { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 import { fuzz, mutatedBytes, mutatedValue } from '#harness/testing/fuzz';
 import { requireModule } from '#harness/testing/require-module';
 import { bytesOf } from '#kit/bytes';

@@ -7,7 +7,7 @@ import { gzipSync } from 'node:zlib';
 
 import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
-import type { RandomIntegers } from '#harness/checkers/linearizability/random/random-integers';
+import type { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 import { fuzz, mutatedBytes } from '#harness/testing/fuzz';
 import { type RawEntry, rawTar, rawZip } from '#teach/hand-in/testing/raw-archives';
 import { API, STORAGE, SampleFolder, project, work, zip } from '#teach/hand-in/testing/sample-hand-ins';

@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 
 import { loadPeers } from '#cluster/store/disk/load-peers';
-import { RandomIntegers } from '#harness/checkers/linearizability/random/random-integers';
+import { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 import { bytesOf, textOf } from '#kit/bytes';
 import type { Engine } from '#kit/engine';
 import { commandOf, decodeCommand } from '#kit/store/command';

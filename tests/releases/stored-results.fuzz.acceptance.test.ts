@@ -7,7 +7,7 @@ import { join } from 'node:path';
 
 import { select } from '#grader/run/plan/plan';
 import { UsageError } from '#grader/usage-error';
-import type { RandomIntegers } from '#harness/checkers/linearizability/random/random-integers';
+import type { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 import { fuzz, mutatedBytes, mutatedValue } from '#harness/testing/fuzz';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';

@@ -67,4 +67,4 @@ const areaRules = Object.entries(AREAS).map(([name, { paths, importedBy }]) => {
   };
 });
 
-module.exports = { AREAS, areaRules };
+module.exports = { AREAS, OUTSIDE_THE_PRODUCT, areaRules };

@@ -3,6 +3,7 @@
 /** @import { IConfiguration, IForbiddenRuleType } from 'dependency-cruiser' with { 'resolution-mode': 'import' } */
 
 const { areaRules } = require('./areas');
+const { shippedCodeRules } = require('./shipped-code');
 
 /** The modules and folders of these top folders, from the bottom up. Each may import only those before it. */
 const ORDER = {
@@ -89,6 +90,7 @@ module.exports = {
     ...oneWay,
     protocolFreeCore,
     ...areaRules,
+    ...shippedCodeRules,
   ],
   options: {
     // Also count type-only imports, which compilation removes.

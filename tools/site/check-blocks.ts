@@ -1,6 +1,6 @@
 import { commandsIn } from '#cli/commands';
 import { PARTS } from '#kit/parts';
-import type { Document } from '#teach/markdown/document';
+import type { Document } from './document';
 import type { Token } from '#teach/markdown/markdown-types';
 
 import type { Problem } from './broken-docs';

@@ -7,7 +7,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
 import { decodeText } from '#kit/decode-text';
-import type { Document } from '#teach/markdown/document';
+import type { Document } from './document';
 
 import type { Problem } from './broken-docs';
 

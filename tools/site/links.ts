@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
 import { outputPath, relativeAddress, sourcePath } from '#cli/docs/output-path';
-import type { Document } from '#teach/markdown/document';
+import type { Document } from './document';
 import type { Token } from '#teach/markdown/markdown-types';
 
 import type { Problem } from './broken-docs';

@@ -5,7 +5,7 @@ import { type PageEdition, pageFor } from '#cli/docs/edition-page';
 import { CHECKED_ONLY, type NavigationGroup } from '#cli/docs/navigation';
 import { readUserText } from '#grader/user-text';
 import { treeFiles } from '#server/system/list-files';
-import { type Document, parseDocument } from '#teach/markdown/document';
+import { type Document, parseDocument } from './document';
 import type { Markdown } from '#teach/markdown/markdown-types';
 
 import type { Problem } from './broken-docs';

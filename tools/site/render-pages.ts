@@ -9,7 +9,7 @@ import type { Stubs } from '#cli/pack/stub-texts';
 import { escapeMarkup } from '#harness/report/story/html/escape';
 import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
-import type { Document } from '#teach/markdown/document';
+import type { Document } from './document';
 import type { Markdown } from '#teach/markdown/markdown-types';
 
 import { LANGUAGES } from './markdown';

@@ -1,7 +1,7 @@
 import type { NavigationGroup } from '#cli/docs/navigation';
 import { outputPath } from '#cli/docs/output-path';
 import type { PageLink, SidebarGroup } from '#cli/docs/page-template';
-import type { Document } from '#teach/markdown/document';
+import type { Document } from './document';
 
 /** The page of `docs/playground.md`. A site with a playground has the playground at this path instead. */
 export const PLAYGROUND_PAGE = 'playground.html';

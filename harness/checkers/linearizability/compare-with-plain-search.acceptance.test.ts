@@ -7,10 +7,10 @@ import { deadline, type Operation } from './history';
 import { checkLinearizability } from './linearizability';
 import { ILLEGAL, type SequentialModel } from './model';
 import { PartitionCheck, partitionsOf } from './partition-check';
-import { plainSearch } from './plain-search';
-import { RANDOM_CASES, type RandomCase } from './random/cases';
-import { randomHistory } from './random/random-history';
-import { RandomIntegers } from './random/random-integers';
+import { plainSearch } from './testing/plain-search';
+import { RANDOM_CASES, type RandomCase } from './testing/cases';
+import { randomHistory } from './testing/random-history';
+import { RandomIntegers } from './testing/random-integers';
 
 const HISTORIES = 400;
 const MAX_STEPS = 1_000_000;

@@ -10,13 +10,13 @@ import { TypeKVError } from '#kit/errors';
 import type { Operation } from './history';
 import { checkLinearizability } from './linearizability';
 import type { SequentialModel } from './model';
-import { casRegisterModel } from './models/cas-register';
+import { casRegisterModel } from './testing/cas-register';
 import { keyValueMapModel } from './models/key-value-map';
 import { keyValueModel } from './models/key-value';
-import { registerModel } from './models/register';
-import { parseEtcdLog, parseKeyValueLog } from './porcupine-format';
-import { randomHistory } from './random/random-history';
-import { keyValueMapWorkload, keyValueWorkload, registerWorkload, type RandomWorkload } from './random/workload';
+import { registerModel } from './testing/register';
+import { parseEtcdLog, parseKeyValueLog } from './testing/porcupine-format';
+import { randomHistory } from './testing/random-history';
+import { keyValueMapWorkload, keyValueWorkload, registerWorkload, type RandomWorkload } from './testing/workload';
 
 export interface LinearizabilityBenchOptions {
   /** A folder that contains `etcd/*.log` and `kv/*.txt`. */

@@ -5,11 +5,11 @@
 import { bytesOf } from '#kit/bytes';
 import type { Operation } from './history';
 import { type LinearizabilityResult, checkLinearizability } from './linearizability';
-import { casRegisterModel, type CasRegisterInput, type CasRegisterOutput } from './models/cas-register';
+import { casRegisterModel, type CasRegisterInput, type CasRegisterOutput } from './testing/cas-register';
 import { keyValueModel, type KeyValueInput, type KeyValueOutput } from './models/key-value';
-import { registerModel, type RegisterInput, type RegisterOutput } from './models/register';
-import { keyValueWorkload } from './random/workload';
-import { randomHistory } from './random/random-history';
+import { registerModel, type RegisterInput, type RegisterOutput } from './testing/register';
+import { keyValueWorkload } from './testing/workload';
+import { randomHistory } from './testing/random-history';
 
 const OPTIONS = { maxSteps: 100_000 };
 

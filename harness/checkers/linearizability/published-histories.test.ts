@@ -6,9 +6,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { checkLinearizability } from './linearizability';
-import { casRegisterModel } from './models/cas-register';
+import { casRegisterModel } from './testing/cas-register';
 import { keyValueModel } from './models/key-value';
-import { parseEtcdLog, parseKeyValueLog } from './porcupine-format';
+import { parseEtcdLog, parseKeyValueLog } from './testing/porcupine-format';
 
 const folder = process.env.TYPEKV_HISTORIES;
 interface PublishedVerdict {

@@ -1,8 +1,8 @@
 import { searchCycles } from './cycle-search';
-import { hasSnapshotIsolation } from './plain/plain-snapshot-isolation';
-import { blindWrites } from './random/blind-writes';
-import { perturbReads } from './random/perturb-reads';
-import { randomTransactions, type RandomTransactionsOptions } from './random/random-transactions';
+import { hasSnapshotIsolation } from './testing/plain-snapshot-isolation';
+import { blindWrites } from './testing/blind-writes';
+import { perturbReads } from './testing/perturb-reads';
+import { randomTransactions, type RandomTransactionsOptions } from './testing/random-transactions';
 import { checkTimestamps } from './timestamp-sweep';
 import type { Transaction } from './transaction';
 

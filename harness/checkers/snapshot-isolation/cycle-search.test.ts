@@ -1,5 +1,5 @@
 import { searchCycles } from './cycle-search';
-import { reads, scans, transaction, writes } from './scripted-transactions';
+import { reads, scans, transaction, writes } from './testing/scripted-transactions';
 import type { AnomalyName, SnapshotIsolationResult } from './snapshot-isolation-result';
 import type { Transaction } from './transaction';
 

@@ -1,5 +1,5 @@
 import { searchCycles } from './cycle-search';
-import { randomTransactions } from './random/random-transactions';
+import { randomTransactions } from './testing/random-transactions';
 import { checkTimestamps } from './timestamp-sweep';
 
 const TRANSACTIONS = 100_000;

@@ -1,6 +1,6 @@
-import { plainTimestampCheck } from './plain/plain-timestamp-check';
-import { perturbReads } from './random/perturb-reads';
-import { randomTransactions, type RandomTransactionsOptions } from './random/random-transactions';
+import { plainTimestampCheck } from './testing/plain-timestamp-check';
+import { perturbReads } from './testing/perturb-reads';
+import { randomTransactions, type RandomTransactionsOptions } from './testing/random-transactions';
 import { checkTimestamps } from './timestamp-sweep';
 import type { Transaction } from './transaction';
 

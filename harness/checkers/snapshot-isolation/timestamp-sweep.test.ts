@@ -1,4 +1,4 @@
-import { reads, scans, transaction, writes } from './scripted-transactions';
+import { reads, scans, transaction, writes } from './testing/scripted-transactions';
 import type { AnomalyName, SnapshotIsolationResult } from './snapshot-isolation-result';
 import { checkTimestamps } from './timestamp-sweep';
 import type { Transaction } from './transaction';

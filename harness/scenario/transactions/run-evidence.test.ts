@@ -4,7 +4,7 @@
  */
 import type { StoreConnection } from '#cluster/client/store-connection';
 import type { StoreMethods } from '#cluster/services/store-methods';
-import { transaction, writes } from '#harness/checkers/snapshot-isolation/scripted-transactions';
+import { transaction, writes } from '#harness/checkers/snapshot-isolation/testing/scripted-transactions';
 import type { StoreGroup } from '#harness/scenario/store/store-group';
 import type { Simulation } from '#harness/simulation/simulation';
 import { bytesOf } from '#kit/bytes';

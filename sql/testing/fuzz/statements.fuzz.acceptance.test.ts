@@ -5,7 +5,7 @@
  */
 import { join } from 'node:path';
 
-import type { RandomIntegers } from '#harness/checkers/linearizability/random/random-integers';
+import type { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 import { fuzz, mutatedBytes } from '#harness/testing/fuzz';
 import { SqlClient, SqlServerError } from '#sql/protocol/sql-client';
 import { withMemoryServer } from '#sql/testing/golden/memory-server';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 
 import { groupRegion, groupSize } from '#cluster/scheduler-group/group-region';
 import { bootstrap } from '#cluster/store/disk/bootstrap';
-import type { RandomIntegers } from '#harness/checkers/linearizability/random/random-integers';
+import type { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 import type { Engine } from '#kit/engine';
 import { MemEngine } from '#kit/engines/mem-engine';
 import type { ClusterFile } from '#server/directory/cluster-record';

@@ -4,7 +4,7 @@ import type { Peer } from '#cluster/store/peer';
 import { changePeer, headerOf, putOf, splitOf } from '#cluster/store/testing/driven-cluster';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
 import { StoreCluster } from '#cluster/store/testing/store-cluster';
-import type { RandomIntegers } from '#harness/checkers/linearizability/random/random-integers';
+import type { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 import { bytesOf, textOf } from '#kit/bytes';
 import type { EngineSnapshot } from '#kit/engine';
 import { adminCommand, readCommand } from '#kit/store/command';

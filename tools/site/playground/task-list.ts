@@ -12,7 +12,7 @@ import { isTaskHeading } from '#grader/next/outline';
 import { taskOf } from '#grader/next/task-order';
 import { PROJECT_ROOT } from '#grader/root';
 import { PARTS, type Part } from '#kit/parts';
-import type { Document } from '#teach/markdown/document';
+import type { Document } from '#tools/site/document';
 import type { Token } from '#teach/markdown/markdown-types';
 import type { Library } from '#tools/site/read-documents';
 

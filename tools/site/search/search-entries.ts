@@ -2,7 +2,7 @@ import { withReference } from '#cli/docs/edition-page';
 import { LESSON_WEIGHT } from '#cli/docs/lab-pages';
 import { outputPath } from '#cli/docs/output-path';
 import { PARTS, lessonFiles, pageFile } from '#kit/parts';
-import { type Document, visibleText } from '#teach/markdown/document';
+import { type Document, visibleText } from '#tools/site/document';
 import type { Token } from '#teach/markdown/markdown-types';
 
 import { tableOf } from '../containers';

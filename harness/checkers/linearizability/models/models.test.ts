@@ -5,8 +5,8 @@
 import { equal, notEqual } from 'node:assert/strict';
 
 import { ILLEGAL } from '../model';
-import { RANDOM_CASES } from '../random/cases';
-import { RandomIntegers } from '../random/random-integers';
+import { RANDOM_CASES } from '#harness/checkers/linearizability/testing/cases';
+import { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 import { bytesOf } from '#kit/bytes';
 import { keyValueMapModel } from './key-value-map';
 import { keyValueModel } from './key-value';

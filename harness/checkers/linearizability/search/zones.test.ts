@@ -1,8 +1,16 @@
 import type { Operation } from '../history';
-import { casRegisterModel, type CasRegisterInput, type CasRegisterOutput } from '../models/cas-register';
-import { registerModel, type RegisterInput, type RegisterOutput } from '../models/register';
-import { randomHistory } from '../random/random-history';
-import { registerWorkload } from '../random/workload';
+import {
+  casRegisterModel,
+  type CasRegisterInput,
+  type CasRegisterOutput,
+} from '#harness/checkers/linearizability/testing/cas-register';
+import {
+  registerModel,
+  type RegisterInput,
+  type RegisterOutput,
+} from '#harness/checkers/linearizability/testing/register';
+import { randomHistory } from '#harness/checkers/linearizability/testing/random-history';
+import { registerWorkload } from '#harness/checkers/linearizability/testing/workload';
 import { compileHistory } from './compiled-history';
 import { decideByZones } from './zones';
 

@@ -2,7 +2,7 @@
  * Goal: an anomaly has its textbook name, the transactions and versions that matter, and a short message. Method:
  * explain one scripted history for each name of an anomaly.
  */
-import { reads, transaction, writes } from '../scripted-transactions';
+import { reads, transaction, writes } from '#harness/checkers/snapshot-isolation/testing/scripted-transactions';
 import { checkTimestamps } from '../timestamp-sweep';
 import type { Transaction } from '../transaction';
 import type { Anomaly } from '#harness/verdict/anomaly';

@@ -1,5 +1,5 @@
 import { TransactionHistory } from '../transaction-history';
-import { reads, transaction, writes } from '../scripted-transactions';
+import { reads, transaction, writes } from '#harness/checkers/snapshot-isolation/testing/scripted-transactions';
 import type { Transaction } from '../transaction';
 import { commitOf, ConstraintGraph, snapshotOf } from './constraint-graph';
 import { type LikelyExecution, likelyExecution } from './likely-execution';

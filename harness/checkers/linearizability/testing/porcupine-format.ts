@@ -1,9 +1,9 @@
 import { bytesOf } from '#kit/bytes';
 import { TypeKVError } from '#kit/errors';
 
-import type { Operation } from './history';
-import type { CasRegisterInput, CasRegisterOutput } from './models/cas-register';
-import type { KeyValueInput, KeyValueOutput } from './models/key-value';
+import type { Operation } from '#harness/checkers/linearizability/history';
+import type { CasRegisterInput, CasRegisterOutput } from './cas-register';
+import type { KeyValueInput, KeyValueOutput } from '#harness/checkers/linearizability/models/key-value';
 
 /** Parsers for the test histories of Porcupine (a linearizability checker in Go). */
 

@@ -1,4 +1,4 @@
-import { settledAt, type Transaction } from '../transaction';
+import { settledAt, type Transaction } from '#harness/checkers/snapshot-isolation/transaction';
 import { apply, readsFrom, writeSameKey, writtenKeys, type DatabaseState } from './replay';
 
 /** The commit time of each committed transaction, on a scale on which known timestamps are whole numbers. */

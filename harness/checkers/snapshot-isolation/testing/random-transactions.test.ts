@@ -1,6 +1,6 @@
-import { searchCycles } from '../cycle-search';
-import type { SnapshotIsolationResult } from '../snapshot-isolation-result';
-import { checkTimestamps } from '../timestamp-sweep';
+import { searchCycles } from '#harness/checkers/snapshot-isolation/cycle-search';
+import type { SnapshotIsolationResult } from '#harness/checkers/snapshot-isolation/snapshot-isolation-result';
+import { checkTimestamps } from '#harness/checkers/snapshot-isolation/timestamp-sweep';
 import { DATABASE_MISTAKES, type DatabaseMistake } from './mistake';
 import { randomTransactions } from './random-transactions';
 

@@ -1,4 +1,4 @@
-import { settledAt, type Transaction } from '../transaction';
+import { settledAt, type Transaction } from '#harness/checkers/snapshot-isolation/transaction';
 import { apply, readsFrom, writeSameKey, type DatabaseState } from './replay';
 
 /**

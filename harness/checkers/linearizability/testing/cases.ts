@@ -1,8 +1,8 @@
-import type { SequentialModel } from '../model';
-import { casRegisterModel } from '../models/cas-register';
-import { keyValueMapModel } from '../models/key-value-map';
-import { keyValueModel } from '../models/key-value';
-import { registerModel } from '../models/register';
+import type { SequentialModel } from '#harness/checkers/linearizability/model';
+import { casRegisterModel } from './cas-register';
+import { keyValueMapModel } from '#harness/checkers/linearizability/models/key-value-map';
+import { keyValueModel } from '#harness/checkers/linearizability/models/key-value';
+import { registerModel } from './register';
 import {
   casRegisterWorkload,
   keyValueMapWorkload,

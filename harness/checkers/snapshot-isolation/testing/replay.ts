@@ -1,4 +1,4 @@
-import type { TransactionScan, Transaction } from '../transaction';
+import type { TransactionScan, Transaction } from '#harness/checkers/snapshot-isolation/transaction';
 
 /** The contents of a database, by key. */
 export type DatabaseState = ReadonlyMap<string, string>;

@@ -1,5 +1,5 @@
-import { deadline, type Operation } from './history';
-import { ILLEGAL, type SequentialModel } from './model';
+import { deadline, type Operation } from '#harness/checkers/linearizability/history';
+import { ILLEGAL, type SequentialModel } from '#harness/checkers/linearizability/model';
 
 /**
  * The slow, simple linearizability checker that the fast one is tested against. It tries every order that real time

@@ -1,5 +1,5 @@
-import { RandomIntegers } from '../../linearizability/random/random-integers';
-import type { Transaction } from '../transaction';
+import { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
+import type { Transaction } from '#harness/checkers/snapshot-isolation/transaction';
 import { SimulatedDatabase, type OpenTransaction } from './simulated-database';
 import { DATABASE_MISTAKES, type DatabaseMistake } from './mistake';
 

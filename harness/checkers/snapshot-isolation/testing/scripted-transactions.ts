@@ -1,4 +1,9 @@
-import type { TransactionRead, TransactionScan, Transaction, TransactionWrite } from './transaction';
+import type {
+  TransactionRead,
+  TransactionScan,
+  Transaction,
+  TransactionWrite,
+} from '#harness/checkers/snapshot-isolation/transaction';
 
 /** Operations and transactions in a short notation, for scripted tests. */
 

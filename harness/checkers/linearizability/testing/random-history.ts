@@ -1,4 +1,4 @@
-import type { Operation } from '../history';
+import type { Operation } from '#harness/checkers/linearizability/history';
 import { RandomIntegers } from './random-integers';
 import type { RandomWorkload } from './workload';
 

@@ -1,4 +1,4 @@
-import { mix } from '../../../simulation/choices/mix';
+import { mix } from '#harness/simulation/choices/mix';
 
 /** A stream of integers that is a function of its seed, for tests and benchmarks. */
 export class RandomIntegers {

@@ -1,8 +1,8 @@
 import { bytesOf } from '#kit/bytes';
-import type { CasRegisterInput, CasRegisterOutput } from '../models/cas-register';
-import type { KeyValueInput, KeyValueOutput } from '../models/key-value';
-import type { KeyValueMapInput, KeyValueMapOutput } from '../models/key-value-map';
-import type { RegisterInput, RegisterOutput } from '../models/register';
+import type { CasRegisterInput, CasRegisterOutput } from './cas-register';
+import type { KeyValueInput, KeyValueOutput } from '#harness/checkers/linearizability/models/key-value';
+import type { KeyValueMapInput, KeyValueMapOutput } from '#harness/checkers/linearizability/models/key-value-map';
+import type { RegisterInput, RegisterOutput } from './register';
 import type { RandomIntegers } from './random-integers';
 
 /**

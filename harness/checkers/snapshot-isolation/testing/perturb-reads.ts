@@ -1,5 +1,10 @@
-import { RandomIntegers } from '../../linearizability/random/random-integers';
-import type { TransactionRead, TransactionScan, Transaction, TransactionWrite } from '../transaction';
+import { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
+import type {
+  TransactionRead,
+  TransactionScan,
+  Transaction,
+  TransactionWrite,
+} from '#harness/checkers/snapshot-isolation/transaction';
 
 /**
  * Corrupts some reads of a history: with the probability `percent`, a read returns another value that the key had, or

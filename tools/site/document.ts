@@ -1,6 +1,6 @@
 import type { Heading } from '#cli/docs/page-template';
 
-import type { Markdown, Token } from './markdown-types';
+import type { Markdown, Token } from '#teach/markdown/markdown-types';
 
 /** A parsed document. Its page, the links to it and the search index are made from this. */
 export interface Document {

@@ -1,4 +1,4 @@
-import { type Effect, ILLEGAL, type SequentialModel } from '../model';
+import { type Effect, ILLEGAL, type SequentialModel } from '#harness/checkers/linearizability/model';
 
 export type RegisterInput = { readonly kind: 'read' } | { readonly kind: 'write'; readonly value: string };
 

@@ -1,6 +1,6 @@
-import { RandomIntegers } from '../../linearizability/random/random-integers';
-import { reads, transaction, writes } from '../scripted-transactions';
-import type { Transaction } from '../transaction';
+import { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
+import { reads, transaction, writes } from './scripted-transactions';
+import type { Transaction } from '#harness/checkers/snapshot-isolation/transaction';
 
 export interface BlindWritesOptions {
   readonly seed: number;

@@ -1,5 +1,10 @@
-import type { RandomIntegers } from '../../linearizability/random/random-integers';
-import type { TransactionRead, TransactionScan, Transaction, TransactionWrite } from '../transaction';
+import type { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
+import type {
+  TransactionRead,
+  TransactionScan,
+  Transaction,
+  TransactionWrite,
+} from '#harness/checkers/snapshot-isolation/transaction';
 import type { DatabaseMistake } from './mistake';
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };

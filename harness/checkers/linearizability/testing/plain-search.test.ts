@@ -1,5 +1,5 @@
-import type { Operation } from './history';
-import { casRegisterModel, type CasRegisterInput, type CasRegisterOutput } from './models/cas-register';
+import type { Operation } from '#harness/checkers/linearizability/history';
+import { casRegisterModel, type CasRegisterInput, type CasRegisterOutput } from './cas-register';
 import { plainSearch } from './plain-search';
 
 type CasOperation = Operation<CasRegisterInput, CasRegisterOutput>;

@@ -1,6 +1,6 @@
 import { bytesOf } from '#kit/bytes';
-import { casRegisterModel } from './models/cas-register';
-import { keyValueModel } from './models/key-value';
+import { casRegisterModel } from './cas-register';
+import { keyValueModel } from '#harness/checkers/linearizability/models/key-value';
 import { parseEtcdLog, parseKeyValueLog } from './porcupine-format';
 
 test('an etcd log with failed, unknown and lost operations', () => {

@@ -1,4 +1,4 @@
-import { type Effect, ILLEGAL, type SequentialModel } from '../model';
+import { type Effect, ILLEGAL, type SequentialModel } from '#harness/checkers/linearizability/model';
 import { type RegisterInput, registerModel, type RegisterOutput, registerValue } from './register';
 
 export type CasRegisterInput = RegisterInput | { readonly kind: 'cas'; readonly from: string; readonly to: string };
