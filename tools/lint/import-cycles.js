@@ -4,6 +4,7 @@
 
 const { areaRules } = require('./areas');
 const { partRules } = require('./parts');
+const { shippedCodeRules } = require('./shipped-code');
 
 /** The modules and folders of these top folders, from the bottom up. Each may import only those before it. */
 const ORDER = {
@@ -52,8 +53,8 @@ const oneWay = Object.entries(ORDER).flatMap(([top, layers]) =>
   })),
 );
 
-/** The code with which any protocol can be simulated. `primary-backup` is such a protocol. */
-const CORE = '^harness/(simulation/|scenario/[^/]+$|shrinking/|testing/primary-backup/)';
+/** The code with which any protocol can be simulated. */
+const CORE = '^harness/(simulation/|scenario/[^/]+$|shrinking/)';
 
 /** The code of Raft, the store and SQL, and the hosts and checkers for it. */
 const DATABASE = [
@@ -91,6 +92,7 @@ module.exports = {
     protocolFreeCore,
     ...areaRules,
     ...partRules,
+    ...shippedCodeRules,
   ],
   options: {
     // Also count type-only imports, which compilation removes.

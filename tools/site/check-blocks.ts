@@ -1,8 +1,8 @@
 import { commandsIn } from '#cli/commands';
 import { PARTS } from '#kit/parts';
-import type { Document } from '#teach/markdown/document';
 import type { Token } from '#teach/markdown/markdown-types';
 
+import type { Document } from './document';
 import type { Problem } from './broken-docs';
 import type { Generators } from './cache/generators';
 import { isContainer } from './containers';

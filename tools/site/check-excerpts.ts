@@ -8,8 +8,8 @@ import { join, posix } from 'node:path';
 
 import { isPrivateFileOfPart } from '#grader/catalogue/public-files';
 import { decodeText } from '#kit/decode-text';
-import type { Document } from '#teach/markdown/document';
 
+import type { Document } from './document';
 import type { Problem } from './broken-docs';
 
 const OMISSION = '// …';

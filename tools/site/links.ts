@@ -3,9 +3,9 @@ import { join, posix } from 'node:path';
 
 import { outputPath, relativeAddress, sourcePath } from '#cli/docs/output-path';
 import { isPrivateFileOfPart } from '#grader/catalogue/public-files';
-import type { Document } from '#teach/markdown/document';
 import type { Token } from '#teach/markdown/markdown-types';
 
+import type { Document } from './document';
 import type { Problem } from './broken-docs';
 
 export interface LinkOptions {

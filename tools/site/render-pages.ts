@@ -9,9 +9,9 @@ import type { Stubs } from '#cli/pack/stub-texts';
 import { escapeMarkup } from '#harness/report/story/html/escape';
 import { decodeText } from '#kit/decode-text';
 import { PARTS } from '#kit/parts';
-import type { Document } from '#teach/markdown/document';
 import type { Markdown } from '#teach/markdown/markdown-types';
 
+import type { Document } from './document';
 import { LANGUAGES } from './markdown';
 import type { Library } from './read-documents';
 import { PLAYGROUND_PAGE, linkTo } from './sidebar';

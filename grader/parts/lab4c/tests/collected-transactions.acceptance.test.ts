@@ -7,7 +7,7 @@ import { ALL_FAULTS } from '#grader/parts/scenarios/store/faults';
 import type { CodeSource } from '#harness/simulation/code-source';
 import { runScenario } from '#harness/scenario/run-scenario';
 
-import { collectedTransactions } from './collected-transactions';
+import { collectedTransactions } from './testing/collected-transactions';
 
 /** Loads the reference solution through jest. */
 // eslint-disable-next-line @typescript-eslint/no-require-imports

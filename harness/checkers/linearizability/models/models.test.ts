@@ -5,8 +5,8 @@
 import { equal, notEqual } from 'node:assert/strict';
 
 import { ILLEGAL } from '../model';
-import { RANDOM_CASES } from '../random/cases';
-import { RandomIntegers } from '../random/random-integers';
+import { RANDOM_CASES } from '../testing/cases';
+import { RandomIntegers } from '../testing/random-integers';
 import { bytesOf } from '#kit/bytes';
 import { keyValueMapModel } from './key-value-map';
 import { keyValueModel } from './key-value';

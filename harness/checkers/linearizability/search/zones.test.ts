@@ -1,8 +1,8 @@
 import type { Operation } from '../history';
-import { casRegisterModel, type CasRegisterInput, type CasRegisterOutput } from '../models/cas-register';
-import { registerModel, type RegisterInput, type RegisterOutput } from '../models/register';
-import { randomHistory } from '../random/random-history';
-import { registerWorkload } from '../random/workload';
+import { casRegisterModel, type CasRegisterInput, type CasRegisterOutput } from '../testing/cas-register';
+import { registerModel, type RegisterInput, type RegisterOutput } from '../testing/register';
+import { randomHistory } from '../testing/random-history';
+import { registerWorkload } from '../testing/workload';
 import { compileHistory } from './compiled-history';
 import { decideByZones } from './zones';
 

@@ -1,4 +1,4 @@
-import { RandomIntegers } from '../../linearizability/random/random-integers';
+import { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 import type { TransactionRead, TransactionScan, Transaction, TransactionWrite } from '../transaction';
 
 /**

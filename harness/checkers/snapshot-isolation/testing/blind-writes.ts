@@ -1,5 +1,5 @@
-import { RandomIntegers } from '../../linearizability/random/random-integers';
-import { reads, transaction, writes } from '../scripted-transactions';
+import { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
+import { reads, transaction, writes } from './scripted-transactions';
 import type { Transaction } from '../transaction';
 
 export interface BlindWritesOptions {

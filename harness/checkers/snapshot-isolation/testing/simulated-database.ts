@@ -1,4 +1,4 @@
-import type { RandomIntegers } from '../../linearizability/random/random-integers';
+import type { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 import type { TransactionRead, TransactionScan, Transaction, TransactionWrite } from '../transaction';
 import type { DatabaseMistake } from './mistake';
 

@@ -1,4 +1,4 @@
-import { RandomIntegers } from '../../linearizability/random/random-integers';
+import { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 import type { Transaction } from '../transaction';
 import { SimulatedDatabase, type OpenTransaction } from './simulated-database';
 import { DATABASE_MISTAKES, type DatabaseMistake } from './mistake';

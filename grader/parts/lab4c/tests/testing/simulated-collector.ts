@@ -3,9 +3,8 @@ import { GarbageCollector } from '#cluster/client/transactions/garbage-collector
 import type { ScenarioContext } from '#harness/scenario/context';
 import { clientRuntime } from '#harness/scenario/store/client-runtime';
 import { SimulatedConnection } from '#harness/scenario/store/simulated-connection';
-
-import { CrashingClient } from './crashing-client';
-import type { TransactionCluster } from './transaction-cluster';
+import { CrashingClient } from '#harness/scenario/transactions/crashing-client';
+import type { TransactionCluster } from '#harness/scenario/transactions/transaction-cluster';
 
 /** A garbage collector in the simulation, as a client of its own. */
 export function simulatedCollector(

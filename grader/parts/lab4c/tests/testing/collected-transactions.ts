@@ -4,14 +4,14 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Scenario } from '#harness/scenario/scenario';
 import type { FaultKind } from '#harness/simulation/faults/kinds';
-import { simulatedCollector } from '#harness/scenario/transactions/simulated-collector';
 import type { TransactionCluster } from '#harness/scenario/transactions/transaction-cluster';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import { decodeUserKey } from '#kit/mvcc/keys';
 import { Unavailable } from '#kit/unavailable';
 import { ALL_KINDS, type TransactionKind } from '#grader/parts/scenarios/transactions/transaction-kinds';
 
-import { runTransactions } from './whole-transactions';
+import { simulatedCollector } from './simulated-collector';
+import { runTransactions } from '../whole-transactions';
 
 const UNTIL_MS = 4_000;
 

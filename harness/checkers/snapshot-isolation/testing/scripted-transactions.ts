@@ -1,4 +1,4 @@
-import type { TransactionRead, TransactionScan, Transaction, TransactionWrite } from './transaction';
+import type { TransactionRead, TransactionScan, Transaction, TransactionWrite } from '../transaction';
 
 /** Operations and transactions in a short notation, for scripted tests. */
 
