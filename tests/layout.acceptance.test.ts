@@ -7,11 +7,8 @@ import ts from 'typescript';
 
 import { PROJECT_ROOT } from '#grader/root';
 
-/**
- * Files whose formatting is not checked: generated files, released files and solutions. The stubs have their own
- * line width.
- */
-const NOT_OURS_TO_FORMAT = /^(?:labs|tests\/(?:grader\/cheats|releases\/(?:fixtures|programs)))\/|\/gen\//;
+/** Files whose formatting is not checked: generated files and solutions. The stubs have their own line width. */
+const NOT_OURS_TO_FORMAT = /^(?:labs|tests\/grader\/cheats)\/|\/gen\//;
 
 const read = (file: string): string => readFileSync(join(PROJECT_ROOT, file), 'utf8');
 
@@ -33,7 +30,7 @@ test('npm run typecheck checks every JavaScript file', () => {
     const { options, fileNames } = ts.parseJsonSourceFileConfigFileContent(config, ts.sys, dirname(path));
     return options.checkJs === true ? fileNames.map((file) => resolve(file)) : [];
   });
-  const files = filesMatching('*.js', '*.cjs', '*.mjs').filter((file) => !file.startsWith('tests/releases/fixtures/'));
+  const files = filesMatching('*.js', '*.cjs', '*.mjs');
   expect(files).toContain('harness/workers/pool/watchdog.js');
   expect(files.filter((file) => !checked.includes(join(PROJECT_ROOT, file)))).toEqual([]);
   expect(files.filter((file) => /@ts-(?:nocheck|ignore)/.test(read(file)))).toEqual([]);
@@ -47,8 +44,7 @@ test('a folder has at most 25 source files, except for the graded suites', () =>
 });
 
 /** Tests have local classes, and all solutions of a part have the same ones. */
-const TESTS_AND_SOLUTIONS =
-  /\.test\.ts$|^(?:labs|tests\/(?:grader|releases\/(?:fixtures|programs))|docs)\/|\/testing\/solutions\//;
+const TESTS_AND_SOLUTIONS = /\.test\.ts$|^(?:labs|tests\/grader|docs)\/|\/testing\/solutions\//;
 
 test('no two classes have the same name', () => {
   const names = CODE.filter((file) => !TESTS_AND_SOLUTIONS.test(file)).flatMap(
@@ -82,10 +78,8 @@ test('a line of code has at most 120 columns, and in the reference at most 100',
 });
 
 test('every link in the README of a folder leads to a file', () => {
-  // The READMEs of a student's project and of released versions link to files of other places.
-  const readmes = filesMatching('*/README.md').filter(
-    (file) => !/^(?:cli\/project\/template|tests\/releases)\//.test(file),
-  );
+  // The README of a student's project links to files of that project.
+  const readmes = filesMatching('*/README.md').filter((file) => !file.startsWith('cli/project/template/'));
   const targets = readmes.flatMap((file) =>
     [...read(file).matchAll(/\]\(([^)#]+)/g)].map(([, target]) => `${posix.dirname(file)}/${target}`),
   );

@@ -1,33 +1,21 @@
 /**
- * Goal: each released file is stored once, and none is lost. Method: inspect the recorded releases, and add and restore
+ * Goal: an archive gives back the files that were recorded. Method: read the recorded releases, and add and restore
  * small releases in a temporary folder.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+
+import { create } from 'tar';
 
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { treeFiles } from '#server/system/list-files';
 
 import { RELEASED_FILES, ReleasedFiles } from './released-files';
 
-describe('the recorded releases', () => {
-  const stored = RELEASED_FILES.stored();
-
-  test('no two stored files are identical', () => {
-    const pathsByContent = new Map<string, string[]>();
-    for (const path of stored) {
-      const content = readFileSync(join(RELEASED_FILES.root, path), 'base64');
-      pathsByContent.set(content, [...(pathsByContent.get(content) ?? []), path]);
-    }
-    expect(stored).toContain('first/data/cluster.json');
-    expect([...pathsByContent.values()].filter((paths) => paths.length > 1)).toEqual([]);
-  });
-
-  test.each(RELEASED_FILES.releases())('each copy of release %s names a stored file, and hides none', (release) => {
-    const copies = Object.entries(RELEASED_FILES.copies(release));
-    expect(copies.filter(([, original]) => !stored.includes(original))).toEqual([]);
-    expect(copies.filter(([path]) => stored.includes(`${release}/${path}`))).toEqual([]);
-  });
+test('the archive of every release opens, and has files', () => {
+  const releases = RELEASED_FILES.releases();
+  expect(releases.slice(0, 3)).toEqual(['first', 'second', '0.1.0']);
+  expect(releases.filter((release) => RELEASED_FILES.of(release).list().length === 0)).toEqual([]);
 });
 
 describe('a new release', () => {
@@ -47,7 +35,7 @@ describe('a new release', () => {
   }
 
   function restore(release: string, folder?: string): Texts {
-    const target = files.restore(release, makeTemporaryFolder('target-', home), folder);
+    const target = files.of(release).restore(makeTemporaryFolder('target-', home), folder);
     const paths = treeFiles(target, '.', { isSkipped: () => false });
     return Object.fromEntries(paths.map((path) => [path, readFileSync(join(target, path), 'utf8')]));
   }
@@ -60,13 +48,43 @@ describe('a new release', () => {
   });
   afterEach(() => discardFiles(home));
 
-  test('stores only new contents', () => {
-    expect(files.stored()).toEqual([
-      '1.0.0/lab1/a.ts',
-      '1.0.0/lab1/b.ts',
-      '2.0.0/course/.state/b.ts',
-      '2.0.0/lab10/c.ts',
-    ]);
+  test('keeps binary, empty and executable files, and those with odd names', () => {
+    const source = makeTemporaryFolder('source-', home);
+    const contents = {
+      '@Zoë 1': Buffer.from([0, 13, 10, 255]),
+      empty: Buffer.alloc(0),
+      ['long'.repeat(30)]: Buffer.from('long'),
+      run: Buffer.from('#!/bin/sh'),
+    };
+    for (const [name, bytes] of Object.entries(contents)) writeFileSync(join(source, name), bytes);
+    chmodSync(join(source, 'run'), 0o700);
+    files.add('3.0.0', source);
+    const describeFiles = (folder: string): unknown[] =>
+      treeFiles(folder).map((name) => [
+        name,
+        readFileSync(join(folder, name)),
+        statSync(join(folder, name)).mode & 0o100,
+      ]);
+    expect(describeFiles(files.of('3.0.0').restore(join(home, 'target')))).toEqual(describeFiles(source));
+  });
+
+  test('has the same archive as another with the same files, whatever their times and permissions', () => {
+    const source = files.of('1.0.0').restore(join(home, 'source'));
+    utimesSync(join(source, 'lab1/a.ts'), 1, 1);
+    chmodSync(join(source, 'lab1/b.ts'), 0o600);
+    files.add('3.0.0', source);
+    expect(readFileSync(files.of('3.0.0').file)).toEqual(readFileSync(files.of('1.0.0').file));
+  });
+
+  test('can be packed by hand, with entries for its folders', () => {
+    const cwd = files.of('1.0.0').restore(join(home, 'source'));
+    create({ file: files.of('3.0.0').file, cwd, gzip: true, sync: true }, ['.']);
+    expect(files.of('3.0.0').list()).toEqual(Object.keys(OLD));
+  });
+
+  test('is refused if its archive is cut short', () => {
+    writeFileSync(files.of('3.0.0').file, readFileSync(files.of('2.0.0').file).subarray(0, -20));
+    expect(() => files.of('3.0.0').list()).toThrow('unexpected end of file');
   });
 
   test('is listed after the earlier ones, even if a number of its version has more digits', () => {
@@ -78,7 +96,7 @@ describe('a new release', () => {
   test('is restored with all its files, or with those of one folder', () => {
     expect([restore('1.0.0'), restore('2.0.0')]).toEqual([OLD, NEW]);
     expect(restore('2.0.0', 'lab1')).toEqual({ 'a.ts': 'a', 'b.ts': 'new b' });
-    expect(() => restore('1.0.0', 'course')).toThrow('no released files in 1.0.0/course/');
+    expect(() => restore('1.0.0', 'course')).toThrow('1.0.0.tar.gz/course/');
   });
 
   test('keeps its files and folders when it is recorded again, and gets those that it lacks', () => {

@@ -1,118 +1,156 @@
 /**
- * The files that `npm run record:release` has recorded, with one folder per release.
- *
- * Most files do not change between releases, so each content is stored only once, in the first release that had it. A
- * release lists its other files in `copies.json`, each with the stored file that has the same bytes:
- * `"course/roster.csv": "0.4.0/course/roster.csv"`. The folder of a release is therefore incomplete. Read it through
- * this module. All paths in a release have slashes.
+ * The files that `npm run record:release` has recorded, in `.tar.gz` archives. Each archive is complete by itself.
+ * All paths in an archive have slashes.
  */
-import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+
+import { PackSync, type ReadEntry, list } from 'tar';
 
 import { assert } from '#kit/assert';
+import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { listNames, treeFiles } from '#server/system/list-files';
 
-const COPIES_FILE = 'copies.json';
+const ENDING = '.tar.gz';
 
+/** The time of every file in an archive, so that the same files give the same archive. */
+const MODIFIED_AT = new Date('2000-01-01T00:00:00Z');
+
+interface ArchivedFile {
+  readonly bytes: Buffer;
+  readonly mode: number;
+}
+
+/** One archive. It is read into memory when it is first needed. */
+export class ReleaseArchive {
+  private cachedFiles: ReadonlyMap<string, ArchivedFile> | undefined;
+
+  constructor(readonly file: string) {}
+
+  /** The sorted paths of all files. */
+  list(): string[] {
+    return [...this.files().keys()].sort();
+  }
+
+  /** Whether the archive has this file or folder. */
+  has(path: string): boolean {
+    return this.list().some((file) => file === path || file.startsWith(`${path}/`));
+  }
+
+  readText(path: string): string {
+    const file = this.files().get(path);
+    assert(file !== undefined, `there is no ${path} in ${this.file}`);
+    return file.bytes.toString('utf8');
+  }
+
+  /**
+   * Writes the files into `target`, and returns `target`.
+   * @param folder restores only the content of this folder of the archive
+   */
+  restore(target: string, folder?: string): string {
+    const prefix = folder === undefined ? '' : `${folder}/`;
+    const files = [...this.files()].filter(([path]) => path.startsWith(prefix));
+    assert(files.length > 0, `there are no files in ${this.file}/${prefix}`);
+    for (const [path, { bytes, mode }] of files) {
+      const file = join(target, path.slice(prefix.length));
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, bytes, { mode });
+    }
+    return target;
+  }
+
+  /**
+   * Like `restore`, into a temporary folder that is removed after the tests. Call it at the top of a test file or of a
+   * `describe`, because jest accepts no hook inside a test.
+   */
+  restoreForTests(folder?: string): string {
+    const target = makeTemporaryFolder('typekv-released-');
+    afterAll(() => discardFiles(target));
+    return this.restore(target, folder);
+  }
+
+  /** Replaces the archive with one of the files in the folder `source`. */
+  write(source: string): void {
+    const pack = new PackSync({
+      cwd: source,
+      gzip: { level: 9 },
+      portable: true,
+      strict: true,
+      mtime: MODIFIED_AT,
+      // Like git, keep only the executable bit, because the others depend on the umask.
+      onWriteEntry: ({ stat }) => void (stat!.mode = stat!.mode & 0o100 ? 0o755 : 0o644),
+    });
+    const chunks: Buffer[] = [];
+    pack.on('data', (chunk) => chunks.push(chunk));
+    // Hidden files count too, because `class` and `exam` keep their state in them.
+    for (const path of treeFiles(source, '.', { isSkipped: () => false })) pack.add(path);
+    pack.end();
+    writeFileSync(this.file, Buffer.concat(chunks));
+    this.cachedFiles = undefined;
+  }
+
+  private files(): ReadonlyMap<string, ArchivedFile> {
+    return (this.cachedFiles ??= readArchive(this.file));
+  }
+}
+
+/** A folder with the stored data of releases, in one archive per release. */
 export class ReleasedFiles {
-  constructor(readonly root: string) {}
+  private readonly archives = new Map<string, ReleaseArchive>();
+
+  constructor(private readonly root: string) {}
 
   /** The names of the releases, the oldest first. */
   releases(): string[] {
-    return listNames(this.root).sort(compareReleases);
+    const archives = listNames(this.root).filter((name) => name.endsWith(ENDING));
+    return archives.map((name) => name.slice(0, -ENDING.length)).sort(compareReleases);
   }
 
   /** The releases that have this file or folder, the oldest first. */
   releasesWith(path: string): string[] {
-    return this.releases().filter((release) => this.has(release, path));
+    return this.releases().filter((release) => this.of(release).has(path));
   }
 
-  /** The files that are stored, as paths below `root`. */
-  stored(): string[] {
-    return this.releases().flatMap((release) => this.storedIn(release).map((path) => `${release}/${path}`));
-  }
-
-  /** The files of a release that are stored elsewhere, each with the path of the stored file below `root`. */
-  copies(release: string): Record<string, string> {
-    const file = join(this.root, release, COPIES_FILE);
-    return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>) : {};
-  }
-
-  /** The sorted paths of all files of a release. */
-  list(release: string): string[] {
-    return [...this.storedIn(release), ...Object.keys(this.copies(release))].sort();
-  }
-
-  /** Whether a release has this file or folder. */
-  has(release: string, path: string): boolean {
-    return this.list(release).some((file) => file === path || file.startsWith(`${path}/`));
-  }
-
-  /** The absolute path from which a file of a release can be read. It may have another name. */
-  locate(release: string, path: string): string {
-    return join(this.root, this.copies(release)[path] ?? `${release}/${path}`);
-  }
-
-  /**
-   * Writes the files of a release into `target`, and returns `target`.
-   * @param folder restores only the content of this folder of the release
-   */
-  restore(release: string, target: string, folder?: string): string {
-    const prefix = folder === undefined ? '' : `${folder}/`;
-    const paths = this.list(release).filter((path) => path.startsWith(prefix));
-    assert(paths.length > 0, `there are no released files in ${release}/${prefix}`);
-    for (const path of paths) copyFile(this.locate(release, path), join(target, path.slice(prefix.length)));
-    return target;
+  of(release: string): ReleaseArchive {
+    const archive = this.archives.get(release) ?? new ReleaseArchive(join(this.root, `${release}${ENDING}`));
+    this.archives.set(release, archive);
+    return archive;
   }
 
   /** Adds the files and folders in `source` to a release, except for those that the release has already. */
   add(release: string, source: string): void {
-    const known = new Set(this.list(release).map(topName));
-    const added = allFiles(source).filter((path) => !known.has(topName(path)));
-    const storedByContent = new Map(this.stored().map((path) => [contentOf(join(this.root, path)), path]));
-    const copies = this.copies(release);
-    for (const path of added) {
-      const content = contentOf(join(source, path));
-      const stored = storedByContent.get(content);
-      if (stored === undefined) {
-        copyFile(join(source, path), join(this.root, release, path));
-        storedByContent.set(content, `${release}/${path}`);
-      } else {
-        copies[path] = stored;
-      }
+    const archive = this.of(release);
+    if (!existsSync(archive.file)) return archive.write(source);
+    const added = listNames(source).filter((name) => !archive.has(name));
+    if (added.length === 0) return;
+    const merged = makeTemporaryFolder('typekv-released-');
+    try {
+      archive.restore(merged);
+      for (const name of added) cpSync(join(source, name), join(merged, name), { recursive: true });
+      archive.write(merged);
+    } finally {
+      discardFiles(merged);
     }
-    mkdirSync(join(this.root, release), { recursive: true });
-    const sortedPaths = Object.keys(copies).sort();
-    writeFileSync(join(this.root, release, COPIES_FILE), `${JSON.stringify(copies, sortedPaths, 2)}\n`);
-  }
-
-  private storedIn(release: string): string[] {
-    return allFiles(join(this.root, release)).filter((path) => path !== COPIES_FILE);
   }
 }
 
 export const RELEASED_FILES = new ReleasedFiles(join(__dirname, '../../tests/releases/fixtures'));
 
+function readArchive(file: string): Map<string, ArchivedFile> {
+  const files = new Map<string, ArchivedFile>();
+  const onReadEntry = (entry: ReadEntry): void => {
+    if (entry.type === 'Directory') return;
+    assert(entry.type === 'File', `${entry.path} in ${file} is not a plain file`);
+    const chunks: Buffer[] = [];
+    entry.on('data', (chunk) => chunks.push(chunk));
+    entry.on('end', () => files.set(posix.normalize(entry.path), { bytes: Buffer.concat(chunks), mode: entry.mode! }));
+  };
+  list({ file, sync: true, strict: true, onReadEntry });
+  return files;
+}
+
 /** Orders releases by age: `first`, `second`, and then the versions. As text, 0.10.0 would come before 0.9.0. */
 function compareReleases(left: string, right: string): number {
   const isVersion = (release: string): boolean => /^\d/.test(release);
   return Number(isVersion(left)) - Number(isVersion(right)) || left.localeCompare(right, 'en', { numeric: true });
-}
-
-/** Hidden files count too, because `class` and `exam` keep their state in them. */
-function allFiles(folder: string): string[] {
-  return treeFiles(folder, '.', { isSkipped: () => false });
-}
-
-function topName(path: string): string {
-  return path.split('/')[0]!;
-}
-
-function contentOf(file: string): string {
-  return readFileSync(file, 'base64');
-}
-
-function copyFile(source: string, target: string): void {
-  mkdirSync(dirname(target), { recursive: true });
-  copyFileSync(source, target);
 }

@@ -10,7 +10,7 @@ import { freePorts } from '#server/supervisor/free-ports';
 import { recover } from './recover';
 
 async function recoverWithout(...folders: readonly string[]): Promise<string> {
-  const directory = RELEASED_FILES.restore('0.7.0', mkdtempSync(join(tmpdir(), 'typekv-recover-')), 'data');
+  const directory = RELEASED_FILES.of('0.7.0').restore(mkdtempSync(join(tmpdir(), 'typekv-recover-')), 'data');
   const port = await freePorts(3);
   const addresses = new Map([1, 2, 3].map((id) => [id, `127.0.0.1:${port + id - 1}`]));
   writeClusterFile(directory, { ...readClusterFile(directory)!, addresses });

@@ -3,14 +3,12 @@
  * fields, lines and bytes of exports of both versions, mostly with right checksums, and import them into a production
  * store on loopback. Then write a key, and use the schema of SQL.
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { Readable } from 'node:stream';
 
 import { SQL_PREFIX } from '#cluster/keys/key-ranges';
-import { PROJECT_ROOT } from '#grader/root';
 import type { RandomIntegers } from '#harness/checkers/linearizability/random/random-integers';
 import { fuzz, mutatedBytes, mutatedValue } from '#harness/testing/fuzz';
+import { RELEASED_FILES } from '#harness/testing/released-files';
 import { requireModule } from '#harness/testing/require-module';
 import { bytesOf } from '#kit/bytes';
 import { findColumn, findIndex } from '#kit/sql/table';
@@ -27,7 +25,8 @@ const TIMES = { timeoutMs: 20_000, tryTimeoutMs: 20_000 };
 
 type Fields = Record<string, unknown>;
 
-const RELEASED = readFileSync(join(PROJECT_ROOT, 'tests/releases/fixtures/0.6.0/export.jsonl'), 'utf8')
+const RELEASED = RELEASED_FILES.of('0.6.0')
+  .readText('export.jsonl')
   .trim()
   .split('\n')
   .map((line) => JSON.parse(line) as Fields);

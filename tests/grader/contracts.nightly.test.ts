@@ -2,12 +2,14 @@
  * Goal: no contract fires for correct code. Method: run the tests of labs 1 to 4 on every correct solution that we
  * have.
  */
-import { RELEASED_SOLUTION } from '#tools/release/releases';
+import { PROGRAMS } from '#tools/release/releases';
 
 import { SECOND_SOLUTION, alarmsOf, foldersIn } from './contract-alarms';
 import { variedSolutions, withVariations } from './variations';
 
 jest.setTimeout(1_200_000);
+
+const RELEASED_SOLUTION = PROGRAMS.restoreForTests('solution');
 
 const methods = ['scripted', 'simulation'] as const;
 

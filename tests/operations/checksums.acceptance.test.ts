@@ -24,7 +24,7 @@ let directory: string;
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'typekv-checksums-'));
-  RELEASED_FILES.restore('0.9.0', directory, 'data');
+  RELEASED_FILES.of('0.9.0').restore(directory, 'data');
 });
 
 afterEach(async () => {

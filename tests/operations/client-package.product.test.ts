@@ -2,7 +2,7 @@
  * Goal: the package `typekv-client` is all that a program needs. Method: install it alone in an empty project, and run
  * the documented examples against a real cluster.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -44,7 +44,7 @@ test('the example of the page type-checks in strict mode, and runs as an ES modu
 });
 
 test('the example of the latest release compiles and runs', async () => {
-  const code = readFileSync(join(PROGRAMS, 'examples/transfer.ts'), 'utf8');
+  const code = PROGRAMS.readText('examples/transfer.ts');
   project.write('released.mts', code.replace("'typekv'", "'typekv-client'"));
   await compile('released.mts');
   expect(await project.output('node released.mjs')).toBe('alice 40\nbob 60\n');

@@ -80,7 +80,7 @@ function healthWithoutAnswers(local: LocalCluster): ClusterHealth {
 }
 
 test('every acknowledged write survives kill -9 of the leader, its restart, and a restart of all stores', async () => {
-  RELEASED_FILES.restore('first', directory, 'data');
+  RELEASED_FILES.of('first').restore(directory, 'data');
   const leader = new Leader();
   const basePort = await freePorts(STORES);
   const options = { directory, basePort, program: storeProgram('reference'), events: { leads: leader.heard } };
@@ -125,7 +125,7 @@ test('every acknowledged write survives kill -9 of the leader, its restart, and 
 });
 
 test('a store with lost or damaged data says why it does not start; only a majority starts and serves', async () => {
-  RELEASED_FILES.restore('second', directory, 'data');
+  RELEASED_FILES.of('second').restore(directory, 'data');
   let problems: string[] = [];
   const basePort = await freePorts(STORES);
   const events = { notStarted: ({ message }: Error) => void problems.push(message) };

@@ -23,13 +23,15 @@ const PYTHON = '/usr/bin/python3';
 const isInstalled = spawnSync(PYTHON, ['-c', 'import grpc, google.protobuf']).status === 0;
 const withGrpc = needing('gRPC for Python (Debian: python3-grpcio, python3-protobuf)', isInstalled);
 
+const RELEASED_EXAMPLES = PROGRAMS.restoreForTests('examples');
+
 withGrpc.test('Python reads, writes, commits a transaction, and understands a split', () =>
-  run(join(PROJECT_ROOT, 'docs')),
+  run(join(PROJECT_ROOT, 'docs/examples')),
 );
 
-withGrpc.test('the example of the latest release does the same', () => run(PROGRAMS));
+withGrpc.test('the example of the latest release does the same', () => run(RELEASED_EXAMPLES));
 
-/** @param folder contains the folder `examples` */
+/** @param folder contains the examples */
 async function run(folder: string): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'typekv-python-'));
   const program = storeProgram('reference');
@@ -37,7 +39,7 @@ async function run(folder: string): Promise<void> {
   let client: ClusterClient | undefined;
   try {
     await cluster.start();
-    const script = join(folder, 'examples', 'other-client.py');
+    const script = join(folder, 'other-client.py');
     const { stdout } = await promisify(execFile)(PYTHON, [script, cluster.addresses.get(1)!], { timeout: 100_000 });
     expect(stdout.trim().split('\n')).toEqual([
       'reflection and health',

@@ -74,7 +74,7 @@ describe('with an open umask', () => {
     expect(files().filter(othersCanRead)).toEqual(['public']);
 
     fs.rmSync(join(home, '.cluster'), { recursive: true });
-    RELEASED_FILES.restore('0.7.0', join(home, 'old'), 'data');
+    RELEASED_FILES.of('0.7.0').restore(join(home, 'old'), 'data');
     for (const id of [2, 3]) fs.rmSync(join(home, 'old', `store-${id}`), { recursive: true });
     const record = JSON.parse(fs.readFileSync(join(home, 'old/cluster.json'), 'utf8')) as object;
     const stores = [0, 1, 2].map((i) => `127.0.0.1:${port + i}`);

@@ -2,7 +2,7 @@
  * Goal: the data and the exports of every release open whole. Method: start a cluster on a directory which the release
  * wrote (`sampleCluster`). Read everything, then continue to write.
  */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -44,18 +44,16 @@ async function entriesOf(data: Data): Promise<string[][]> {
 }
 
 function needsMigration(release: string): boolean {
+  const archive = RELEASED_FILES.of(release);
   const file = 'data/store-1/FORMAT';
-  return (
-    !RELEASED_FILES.has(release, file) ||
-    /format [12]$/m.test(readFileSync(RELEASED_FILES.locate(release, file), 'utf8'))
-  );
+  return !archive.has(file) || /format [12]$/m.test(archive.readText(file));
 }
 
 test.each(RELEASES.filter(needsMigration))(
   'release %s keeps each entry if its migration is killed',
   async (release) => {
     const [intact, killed] = [0, 1].map(() => mkdtempSync(join(tmpdir(), 'typekv-released-'))) as [string, string];
-    for (const directory of [intact, killed]) RELEASED_FILES.restore(release, directory, 'data');
+    for (const directory of [intact, killed]) RELEASED_FILES.of(release).restore(directory, 'data');
     const folders = readdirSync(killed).filter((name) => /^(?:store|scheduler)-\d+$/.test(name));
     expect(folders).toContain('store-1');
     for (const [i, folder] of folders.entries()) {
@@ -71,6 +69,7 @@ describe.each(RELEASES)('release %s', (release) => {
   const typekv = new CheckoutProgram(PROJECT_ROOT);
   const directory = mkdtempSync(join(tmpdir(), 'typekv-released-'));
   const inDirectory = ['--directory', directory];
+  const released = RELEASED_FILES.of(release).restoreForTests();
   let database: Database;
   let sqlPort: number;
 
@@ -80,7 +79,7 @@ describe.each(RELEASES)('release %s', (release) => {
   }
 
   beforeAll(async () => {
-    RELEASED_FILES.restore(release, directory, 'data');
+    RELEASED_FILES.of(release).restore(directory, 'data');
     const basePort = await freePorts(4);
     sqlPort = basePort + 3;
     const settings = ['--base-port', String(basePort), '--solution', 'reference'];
@@ -127,7 +126,7 @@ describe.each(RELEASES)('release %s', (release) => {
     await database.raw.delete('key-9');
     expect(await entriesOf(database)).toContainEqual(['account-10', '0']);
     await rows('DROP TABLE orders');
-    const imported = await callTypekv('kv', 'import', RELEASED_FILES.locate(release, 'export.jsonl'), ...inDirectory);
+    const imported = await callTypekv('kv', 'import', join(released, 'export.jsonl'), ...inDirectory);
     expect(imported).toMatchObject({ status: 0 });
     expect([await entriesOf(database.raw), await entriesOf(database)]).toEqual([RAW, ACCOUNTS]);
     // An export of version 0.1.0 has no tables.

@@ -16,7 +16,8 @@ let today: Names;
 beforeAll(() => void (today = labApi(PROJECT_ROOT)));
 
 test('the API of labs has every signature of the latest release', () => {
-  expect(missingNames(readJson(PROGRAMS, LAB_API_FILE), today)).toEqual([]);
+  const released = JSON.parse(PROGRAMS.readText(LAB_API_FILE)) as Names;
+  expect(missingNames(released, today)).toEqual([]);
 });
 
 test('the API of labs has every signature in the record of this version', () => {

@@ -10,14 +10,14 @@ import { mergeFile } from '#cli/project/merge/merge-file';
 import { type Piece, piecesOf } from '#cli/project/merge/pieces';
 import { EDITION } from '#grader/catalogue/course';
 import { RELEASED_FILES } from '#harness/testing/released-files';
-import { RELEASED_SOLUTION } from '#tools/release/releases';
+import { PROGRAMS } from '#tools/release/releases';
 import { wrapComments } from '#tools/stubs/layout';
 
 const NOTE = 'Ask about this.';
 
 const WORK = [
-  ['second', join(RELEASED_FILES.root, 'second')],
-  ['latest', RELEASED_SOLUTION],
+  ['second', RELEASED_FILES.of('second').restoreForTests()],
+  ['latest', PROGRAMS.restoreForTests('solution')],
 ];
 
 const docOf = ({ comment }: Piece): string | undefined => /\/\*\*[^]*\*\//.exec(comment)?.[0];

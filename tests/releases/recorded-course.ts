@@ -27,7 +27,7 @@ export function testRecordedCourse(release: string): void {
   const home = mkdtempSync(join(tmpdir(), 'typekv-course-'));
   const typekv = new CheckoutProgram(PROJECT_ROOT, home);
   beforeAll(() => {
-    for (const folder of [recorded, home]) RELEASED_FILES.restore(release, folder, COURSE_FOLDER);
+    for (const folder of [recorded, home]) RELEASED_FILES.of(release).restore(folder, COURSE_FOLDER);
   });
   afterAll(() => {
     for (const folder of [recorded, home]) rmSync(folder, { recursive: true });

@@ -13,6 +13,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
 import type { GradeResults } from '#grader/run/results';
 import { RELEASED_FILES } from '#harness/testing/released-files';
+import { treeFiles } from '#server/system/list-files';
 import { CheckoutProgram } from '#tools/release/checkout-program';
 import { ExportedNames } from '#tools/release/exported-names';
 import { resultModules } from '#tools/release/public-modules';
@@ -37,16 +38,17 @@ test('the types of results have the fields of the latest release, also the optio
 });
 
 describe.each(RELEASED_FILES.releasesWith('replays'))('release %s', (release) => {
-  const replays = RELEASED_FILES.list(release).filter((path) => path.startsWith('replays/'));
+  const released = RELEASED_FILES.of(release).restoreForTests();
+  const replays = treeFiles(released, 'replays');
 
   test.each(replays)('%s is read, and names a test that exists', (file) => {
-    const [planned] = select({ parts: [], replay: RELEASED_FILES.locate(release, file) }, EDITION).tests;
+    const [planned] = select({ parts: [], replay: join(released, file) }, EDITION).tests;
     expect(planned?.variation).toMatchObject({ faults: expect.any(Array) });
   });
 
   test('its replay file of lab1 finds the write that was not synced', async () => {
     const file = replays.find((path) => path.startsWith('replays/lab1-'))!;
-    const replay = RELEASED_FILES.locate(release, file);
+    const replay = join(released, file);
     const options = ['--solution', join(folder, 'failing'), '--no-type-check', '--report', join(folder, 'replayed')];
     const json = join(folder, 'replayed.json');
     await typekv.run(['grade', '--replay', replay, ...options, '--json', json], EXIT.failed);

@@ -16,13 +16,13 @@ import { readReleasedPrints } from '#teach/class/similarity/released-references'
 import { allPrints } from '#teach/class/similarity/weights';
 import { sampleClass } from '#teach/class/testing/sample-class';
 import { writeViews } from '#teach/class/write-views';
-import { RELEASED_SOLUTION, releaseCommits } from '#tools/release/releases';
+import { PROGRAMS, releaseCommits } from '#tools/release/releases';
 
 const RELEASES = [...releaseCommits().keys()];
-const SECOND = join(RELEASED_FILES.root, 'second');
+const SECOND = RELEASED_FILES.of('second').restoreForTests();
 const SOLUTIONS = new Map([
   ['second', SECOND],
-  [RELEASES.at(-1)!, RELEASED_SOLUTION],
+  [RELEASES.at(-1)!, PROGRAMS.restoreForTests('solution')],
 ]);
 
 const home = makeTemporaryFolder('typekv-similarity-');
@@ -72,7 +72,7 @@ test('a copied solution of an own lab adds to the share of a released reference'
 
 test('the page of a class names the latest release that matches best', () => {
   const folder = join(home, 'class');
-  RELEASED_FILES.restore('second', join(folder, sampleClass.submissions[0]!.folder, 'labs/lab2b'), 'lab2b');
+  RELEASED_FILES.of('second').restore(join(folder, sampleClass.submissions[0]!.folder, 'labs/lab2b'), 'lab2b');
   const results = { ...sampleClass, options: { ...sampleClass.options, parts: ['lab2b'] } };
   writeViews(folder, results, { course: EDITION, stubs: new Map() });
   // The code of lab2b was the same from the second release up to this one.

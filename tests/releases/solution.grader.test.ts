@@ -11,7 +11,7 @@ import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
-import { RELEASED_SOLUTION } from '#tools/release/releases';
+import { PROGRAMS } from '#tools/release/releases';
 
 jest.setTimeout(600_000);
 
@@ -25,6 +25,7 @@ const LOST: Readonly<Record<string, string>> = {};
 const isQuick = (test: GradedTest): boolean =>
   test.kind === 'real' || test.method === 'scripted' || test.id.endsWith('/everything');
 
+const RELEASED_SOLUTION = PROGRAMS.restoreForTests('solution');
 const PARTS = EDITION.parts.filter(({ folder }) => existsSync(join(RELEASED_SOLUTION, folder))).map(({ name }) => name);
 
 test('the released solution keeps its points', async () => {

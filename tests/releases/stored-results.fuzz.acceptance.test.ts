@@ -141,7 +141,7 @@ function badWords(pages: string): string[] {
 /** Restores a course, without its own lab: to load that would take most of the time. */
 function restoreCourse(random: RandomIntegers): ClassResults {
   removeFolder(home);
-  RELEASED_FILES.restore(random.pick(RECORDED), home, COURSE_FOLDER);
+  RELEASED_FILES.of(random.pick(RECORDED)).restore(home, COURSE_FOLDER);
   const edit = (file: string, from: RegExp, to: string): void =>
     writeFileSync(file, readFileSync(file, 'utf8').replace(from, to));
   edit(course, /^ *(?:labs|tests): .*\n|, greet: 5/gm, '');

@@ -20,7 +20,7 @@ import { basename, join } from 'node:path';
 
 import { commentHashes, RELEASED_COMMENTS_FILE } from '#cli/project/merge/merge-doc-comment';
 import { PROJECT_ROOT } from '#grader/root';
-import { RELEASED_FILES, ReleasedFiles } from '#harness/testing/released-files';
+import { RELEASED_FILES, ReleaseArchive } from '#harness/testing/released-files';
 
 import { CheckoutProgram } from './checkout-program';
 import { commandNames } from './command-names';
@@ -54,14 +54,14 @@ async function record(release: string, namedKinds: readonly string[], folder: st
   const programs = join(folder, 'staged', 'programs');
   stagePrograms(root, programs);
   writeFileSync(join(programs, NAMES_FILE), formatNames(await namesOf(typekv, results)));
-  const stored = new ReleasedFiles(join(folder, 'staged', 'stored'));
-  const data = join(stored.root, release);
+  const data = join(folder, 'staged', 'stored');
   await stageStoredData(root, folder, data);
   const leak = filesBelow(join(folder, 'staged')).find((file) => readFileSync(file).includes(basename(folder)));
   if (leak !== undefined) throw new Error(`${leak} contains a path of this machine: add it to NOT_RECORDED`);
 
-  rmSync(PROGRAMS, { recursive: true, force: true });
-  cpSync(programs, PROGRAMS, { recursive: true });
+  PROGRAMS.write(programs);
+  const stored = new ReleaseArchive(join(folder, 'stored.tar.gz'));
+  stored.write(data);
   const kinds = [...new Set([...kindsWithNewFormat(stored, RELEASED_FILES), ...namedKinds])];
   const kept = kinds.flatMap((kind) => STORED_KINDS[kind]!);
   for (const name of readdirSync(data)) if (!kept.includes(name)) rmSync(join(data, name), { recursive: true });
@@ -119,7 +119,7 @@ function checkOut(commit: string, root: string): void {
 function testIds(root: string): string[] {
   const script = `JSON.stringify([
     ...require('./grader/catalogue/catalogue.ts').CATALOGUE,
-    ...require('./grader/suites/production/tests.ts').tests,
+    ...require('./grader/catalogue/suites.ts').suiteOf('production'),
   ].map(({ id }) => id))`;
   const hook = join(root, 'harness/typescript/register.js');
   const ids = execFileSync(process.execPath, ['-r', hook, '-p', script], { cwd: root, encoding: 'utf8' });

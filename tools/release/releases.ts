@@ -4,12 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { ReleaseArchive } from '#harness/testing/released-files';
 
-/** The folder with the names and the programs of the latest release. */
-export const PROGRAMS = join(PROJECT_ROOT, 'tests/releases/programs');
-
-/** The reference solution of the latest release. */
-export const RELEASED_SOLUTION = join(PROGRAMS, 'solution');
+/** The names and the programs of the latest release. Its reference solution is in the folder `solution`. */
+export const PROGRAMS = new ReleaseArchive(join(PROJECT_ROOT, 'tests/releases/programs.tar.gz'));
 
 /** The abbreviated commit of each release by its name, the oldest first. They come from the table in `README.md`. */
 export function releaseCommits(): ReadonlyMap<string, string> {

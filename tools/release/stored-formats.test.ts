@@ -18,11 +18,13 @@ afterAll(() => discardFiles(home));
 
 function filesOf(release: string, texts: Readonly<Record<string, string>>): ReleasedFiles {
   const files = new ReleasedFiles(makeTemporaryFolder('releases-', home));
+  const source = makeTemporaryFolder('source-', home);
   for (const [path, text] of Object.entries(texts)) {
-    const file = join(files.root, release, path);
+    const file = join(source, path);
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, text);
   }
+  files.add(release, source);
   return files;
 }
 
@@ -33,5 +35,6 @@ test.each([
   [{ 'course/class.json': '{ "schema": 2, "version": "2.0.0" }' }, ['course']],
   [{ 'course/class.json': '{ "schema": 1 }', 'replays/a.json': '{ "seed": 1 }' }, ['course', 'replays']],
 ])('a release that writes %j has a new format for %j', (changed, kinds) => {
-  expect(kindsWithNewFormat(filesOf('2.0.0', { ...OLD, ...changed }), filesOf('1.0.0', OLD))).toEqual(kinds);
+  const recorded = filesOf('2.0.0', { ...OLD, ...changed }).of('2.0.0');
+  expect(kindsWithNewFormat(recorded, filesOf('1.0.0', OLD))).toEqual(kinds);
 });

@@ -1,8 +1,7 @@
 /** Tells whether a release stores its data in a new format, so that they are worth keeping as a fixture. */
-import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 
-import type { ReleasedFiles } from '#harness/testing/released-files';
+import type { ReleaseArchive, ReleasedFiles } from '#harness/testing/released-files';
 
 import { COURSE_FOLDER } from './sample-course';
 import { jsonFields } from './sample-runs';
@@ -17,20 +16,21 @@ export const STORED_KINDS: Readonly<Record<string, readonly string[]>> = {
 /** The fields with which our JSON files name the version of their format. */
 const VERSION_FIELD = /"(?:schema|typekv)": ?\d+/g;
 
-/** The kinds in which the release in `recorded` has another format than the last release in `kept` with this kind. */
-export function kindsWithNewFormat(recorded: ReleasedFiles, kept: ReleasedFiles): string[] {
-  return Object.keys(STORED_KINDS).filter((kind) => latestFormat(recorded, kind) !== latestFormat(kept, kind));
+/** The kinds in which `recorded` has another format than the last release in `kept` with this kind. */
+export function kindsWithNewFormat(recorded: ReleaseArchive, kept: ReleasedFiles): string[] {
+  return Object.keys(STORED_KINDS).filter((kind) => storedFormat(recorded, kind) !== latestFormat(kept, kind));
+}
+
+function latestFormat(files: ReleasedFiles, kind: string): string {
+  const release = files.releasesWith(STORED_KINDS[kind]![0]!).at(-1);
+  return release === undefined ? '' : storedFormat(files.of(release), kind);
 }
 
 /** The fields of all JSON files, and the versions that the files state. This cannot see a change inside a LevelDB. */
-function latestFormat(files: ReleasedFiles, kind: string): string {
+function storedFormat(archive: ReleaseArchive, kind: string): string {
   const tops = STORED_KINDS[kind]!;
-  const release = files.releasesWith(tops[0]!).at(-1);
-  if (release === undefined) return '';
-  const paths = files.list(release).filter((path) => tops.includes(path.split('/')[0]!));
-  const traits = paths.flatMap((path) =>
-    traitsOf(path, readFileSync(files.locate(release, path), 'utf8')).map((trait) => `${path} ${trait}`),
-  );
+  const paths = archive.list().filter((path) => tops.includes(path.split('/')[0]!));
+  const traits = paths.flatMap((path) => traitsOf(path, archive.readText(path)).map((trait) => `${path} ${trait}`));
   return [...new Set(traits)].sort().join('\n');
 }
 

@@ -29,7 +29,7 @@ let directory: string;
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'typekv-recovery-'));
-  RELEASED_FILES.restore('second', directory, 'data');
+  RELEASED_FILES.of('second').restore(directory, 'data');
 });
 
 afterEach(() => rmSync(directory, { recursive: true }));
@@ -182,7 +182,7 @@ describe('with the directories of other machines', () => {
     name = `${release}-${storeId}`,
     changes: Partial<ClusterFile> = {},
   ): string {
-    const place = RELEASED_FILES.restore(release, join(directory, name), 'data');
+    const place = RELEASED_FILES.of(release).restore(join(directory, name), 'data');
     const known = readClusterFile(place)!;
     const all = [1, 2, 3].map((id): [number, string] => [id, `127.0.0.1:${firstPort + id - 1}`]);
     const addresses = new Map(all.filter(([id]) => id === storeId));
@@ -194,7 +194,7 @@ describe('with the directories of other machines', () => {
   let firstPort: number;
   beforeAll(async () => void (firstPort = await freePorts(3)));
 
-  test.each(RELEASED_FILES.releases().filter((release) => RELEASED_FILES.has(release, 'data/scheduler-1')))(
+  test.each(RELEASED_FILES.releasesWith('data/scheduler-1'))(
     'release %s: all data come from a given directory, whose data stay',
     async (release) => {
       const [own, given] = [machine(release, 1), machine(release, 2)];

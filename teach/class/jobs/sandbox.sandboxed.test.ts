@@ -31,7 +31,7 @@ test('the sandbox shows the program and the libraries of Node, but not their fol
   const shown = words.filter((_, i) => words[i - 2] === '--ro-bind');
   expect(shown.filter((path) => path.startsWith(home))).toEqual([node, library]);
   expect(shown).toContain(join(PROJECT_ROOT, 'labs'));
-  const solutions = ['reference', 'tests/releases/programs/solution', '.cache/solution-code'];
+  const solutions = ['reference', 'tests/releases/programs.tar.gz', '.cache/solution-code'];
   const hidden = ['/usr/local', '/usr/src', ...solutions.map((path) => join(PROJECT_ROOT, path))];
   expect(hidden.filter((path) => shown.some((folder) => join(path, '/').startsWith(join(folder, '/'))))).toEqual([]);
 });

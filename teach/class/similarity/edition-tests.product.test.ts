@@ -2,10 +2,11 @@
  * Goal: copies of the models of the graded tests are listed, and honest solutions are not.
  * Method: compare the real tests with such copies, and with all correct solutions that TypeKV has.
  */
-import { join } from 'node:path';
+import { resolve } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
+import { RELEASED_FILES } from '#harness/testing/released-files';
 import { PARTS } from '#kit/parts';
 
 import { EDITION_TESTS, findSimilar } from './find-similar';
@@ -14,7 +15,7 @@ import { readCode, readGivenCode, readTestCode } from './read-code';
 const parts = PARTS.map(({ name }) => name);
 const tests = readTestCode(parts);
 
-const HONEST = ['reference', 'tests/grader/second-solution', 'tests/releases/fixtures/second'];
+const HONEST = ['reference', 'tests/grader/second-solution', RELEASED_FILES.of('second').restoreForTests()];
 const MODELS = [
   'grader/suites/lab3c/balance-model.ts',
   'grader/scenarios/mvcc/region-model.ts',
@@ -23,7 +24,7 @@ const MODELS = [
 ];
 
 test('only the solutions that contain a model or a contract are listed', () => {
-  const honest = HONEST.map((folder) => [folder, readCode(join(PROJECT_ROOT, folder), parts, EDITION)] as const);
+  const honest = HONEST.map((folder) => [folder, readCode(resolve(PROJECT_ROOT, folder), parts, EDITION)] as const);
   const copies = MODELS.map((file) => [file, new Map([['copy.ts', tests.get(file)!]])] as const);
   const pairs = findSimilar({ submissions: new Map([...honest, ...copies]), given: readGivenCode(), tests });
   const listed = pairs.filter(({ right }) => right === EDITION_TESTS).map(({ left }) => left);

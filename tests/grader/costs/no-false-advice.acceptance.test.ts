@@ -11,7 +11,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import type { PartFolders } from '#grader/worker/task';
-import { RELEASED_SOLUTION } from '#tools/release/releases';
+import { PROGRAMS } from '#tools/release/releases';
 
 import { VARIATIONS, withVariations } from '../variations';
 import { measureOnly, measuredParts } from './advice-of';
@@ -62,7 +62,7 @@ async function expectOnlyTrueAdvice(solution: string, folders: PartFolders, part
 const SOLUTIONS = [
   ['reference', join(PROJECT_ROOT, 'reference')],
   ['second solution', join(PROJECT_ROOT, 'tests/grader/second-solution')],
-  ['released reference', RELEASED_SOLUTION],
+  ['released reference', PROGRAMS.restoreForTests('solution')],
 ];
 
 test.each(SOLUTIONS)('the %s gets no false advice', (name, folder) => {
