@@ -32,7 +32,8 @@ test("the solution, the example lab and the examples compile against today's kit
     paths: importPaths(),
     tsBuildInfoFile: 'tsconfig.tsbuildinfo',
   };
-  const config = { extends: join(PROJECT_ROOT, 'tsconfig.json'), compilerOptions, include: ['.'] };
+  const include = ['.', join(PROJECT_ROOT, 'tools/untyped-packages.d.ts')];
+  const config = { extends: join(PROJECT_ROOT, 'tsconfig.json'), compilerOptions, include };
   writeFileSync(join(home, 'tsconfig.json'), JSON.stringify(config));
   const [compiler, ...words] = compilerCommand();
   const { status, stdout } = spawnSync(compiler, [...words, '-p', home], { encoding: 'utf8' });
