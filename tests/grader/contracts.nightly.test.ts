@@ -3,12 +3,14 @@
  * have.
  */
 import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
-import { RELEASED_SOLUTION } from '#tools/release/releases';
+import { PROGRAMS } from '#tools/release/releases';
 
 import { alarmsOf, foldersIn } from './contract-alarms';
 import { variedSolutions, withVariations } from './variations';
 
 jest.setTimeout(1_200_000);
+
+const RELEASED_SOLUTION = PROGRAMS.restoreForTests('solution');
 
 const methods = ['scripted', 'simulation'] as const;
 

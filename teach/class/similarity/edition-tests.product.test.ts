@@ -7,6 +7,7 @@ import { resolve } from 'node:path';
 import { EDITION } from '#grader/catalogue/course';
 import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { PROJECT_ROOT } from '#grader/root';
+import { RELEASED_FILES } from '#harness/testing/released-files';
 import { PARTS } from '#kit/parts';
 
 import { EDITION_TESTS, findSimilar } from './find-similar';
@@ -15,7 +16,7 @@ import { readCode, readGivenCode, readTestCode } from './read-code';
 const parts = PARTS.map(({ name }) => name);
 const tests = readTestCode(parts);
 
-const HONEST = ['reference', temporarySecondSolution(), 'tests/releases/fixtures/second'];
+const HONEST = ['reference', temporarySecondSolution(), RELEASED_FILES.of('second').restoreForTests()];
 const MODELS = [
   'grader/parts/lab3c/tests/balance-model.ts',
   'grader/parts/scenarios/mvcc/region-model.ts',
