@@ -53,9 +53,10 @@ export function findMutants(root = PROJECT_ROOT): readonly Mutant[] {
       (part) => posix.dirname(path) === mutantsFolder(part) || path.startsWith(`${variationsFolder(part)}/`),
     );
   const stray = treeFiles(root, 'grader').find((path) => path.endsWith('.mutants') && !isRead(path));
+  const parts = SUITE_FOLDERS.join(', ');
   if (stray !== undefined)
     throw new UsageError(
-      `${stray} is not read. Move it into ${mutantsFolder('PART')}/, where PART is one of: ${SUITE_FOLDERS.join(', ')}.`,
+      `${stray} is not read. Move it into ${mutantsFolder('PART')}/, where PART is one of: ${parts}.`,
     );
 
   return SUITE_FOLDERS.flatMap((part) => {

@@ -1,5 +1,5 @@
 /** The tables in the folder of a part that have one row for some sentences of its pages. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 import { PARTS_FOLDER } from '#grader/catalogue/public-files';
@@ -17,6 +17,8 @@ export function tableFile(page: string, table: 'allowed-choices' | 'requirements
 
 /** Each line of the file is one row, as JSON. */
 export function readTable<Row>(file: string): readonly Row[] {
+  if (!existsSync(join(PROJECT_ROOT, file)))
+    throw new Error(`${file} is missing. See "The tables of a page" in grader/parts/README.md.`);
   const lines = readFileSync(join(PROJECT_ROOT, file), 'utf8').split('\n');
   return lines.flatMap((line, i) => {
     try {

@@ -54,7 +54,7 @@ const oneWay = Object.entries(ORDER).flatMap(([top, layers]) =>
 );
 
 /** The code with which any protocol can be simulated. */
-const CORE = '^harness/(simulation/|scenario/[^/]+$|shrinking/)';
+const SIMULATOR = '^harness/(simulation/|scenario/[^/]+$|shrinking/)';
 
 /** The code of Raft, the store and SQL, and the hosts and checkers for it. */
 const DATABASE = [
@@ -64,11 +64,12 @@ const DATABASE = [
 ];
 
 /** @type {IForbiddenRuleType} */
-const protocolFreeCore = {
-  name: 'core-knows-no-protocol',
-  comment: 'The core imports nothing of the database, not even indirectly. Pass it in, as `Scenario.reporting` does.',
+const protocolFreeSimulator = {
+  name: 'simulator-knows-no-protocol',
+  comment:
+    'The simulator imports nothing of the database, not even indirectly. Pass it in, as `Scenario.reporting` does.',
   severity: 'error',
-  from: { path: CORE, pathNot: '[.]test[.]ts$' },
+  from: { path: SIMULATOR, pathNot: '[.]test[.]ts$' },
   to: { path: DATABASE, reachable: true },
 };
 
@@ -89,7 +90,7 @@ module.exports = {
       to: { circular: true },
     },
     ...oneWay,
-    protocolFreeCore,
+    protocolFreeSimulator,
     ...areaRules,
     ...partRules,
     ...shippedCodeRules,

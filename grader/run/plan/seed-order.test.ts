@@ -1,6 +1,5 @@
 import { EDITION } from '#grader/catalogue/course';
-import { FIRST_TESTS } from '#grader/catalogue/first-tests';
-import { testById } from '#grader/catalogue/suites';
+import { FIRST_TESTS, testById } from '#grader/catalogue/suites';
 
 import type { PlannedTest } from './plan';
 import { chunksOf } from './seed-order';

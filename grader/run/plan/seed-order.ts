@@ -1,4 +1,4 @@
-import { FIRST_TESTS } from '#grader/catalogue/first-tests';
+import { FIRST_TESTS } from '#grader/catalogue/suites';
 
 import type { PlannedTest } from './plan';
 
