@@ -14,8 +14,9 @@ import { used } from './used.ts';
 import { unused } from './unused.ts';
 export const other = () => unused;
 export function table(word: string) {
+  const { named } = require(require('node:path').join(__dirname, 'named.ts'));
   const files = readdirSync(__dirname + '/tree', { recursive: true });
-  return [word, used, readFileSync(__dirname + '/data.txt', 'utf8'), files, Math.random()];
+  return [word, used, named, readFileSync(__dirname + '/data.txt', 'utf8'), files, Math.random()];
 }`;
 
 let root: string;
@@ -40,6 +41,7 @@ beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'typekv-cached-'));
   write('main.ts', MAIN);
   write('used.ts', 'export const used = 1;');
+  write('named.ts', 'export const named = 1;');
   write('unused.ts', 'export const unused = 1;');
   write('data.txt', 'one');
   write('tree/deep/a.txt', '');
@@ -56,6 +58,7 @@ test('a result is remembered for its arguments, also after an edit of an import 
 test.each([
   ['main.ts', `${MAIN}\n`],
   ['used.ts', 'export const used = 22;'],
+  ['named.ts', 'export const named = 22;'],
   ['data.txt', 'three'],
   ['tree/deep/b.txt', ''],
 ])('a result is computed again after %s is written', (path, text) => {

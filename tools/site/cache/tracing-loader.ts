@@ -5,7 +5,7 @@
  * commands, but not the code that runs them. So most of that code is neither compiled nor an input of the table.
  */
 import fs from 'node:fs';
-import { createRequire } from 'node:module';
+import { createRequire, isBuiltin } from 'node:module';
 import { dirname, resolve, sep } from 'node:path';
 import { compileFunction } from 'node:vm';
 
@@ -50,7 +50,7 @@ export class TracingLoader {
       if (name === 'node:fs') return this.tracedFileSystem;
       const file = plain.resolve(name);
       // `BuildInputs` notices a change of the installed packages.
-      return file === name || file.includes(`${sep}node_modules${sep}`) ? plain(name) : this.load(file);
+      return isBuiltin(name) || file.includes(`${sep}node_modules${sep}`) ? plain(name) : this.load(file);
     };
     return Object.assign(traced, plain);
   }
