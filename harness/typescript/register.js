@@ -66,10 +66,20 @@ require('./find-own-file.js');
  */
 function compile(file, source) {
   const key = createHash('sha256').update(`${SETTINGS}\n${file}\n${source}`).digest('hex');
-  const entry = path.join(FOLDER, `${encodeURIComponent(path.relative(ROOT, file))}.js`);
+  const entry = entryOf(file);
   const known = readKeyedText(entry, key);
   if (known !== undefined) return known;
   const output = runCompiler(loadCompiler(), source, { ...OPTIONS, filename: file }).code;
   writeKeyedText(entry, key, output);
   return output;
+}
+
+/**
+ * The cache has the same folders as TypeKV, so that a sandbox can show the output of some folders, and hide that of the
+ * solutions.
+ * @param {string} file
+ */
+function entryOf(file) {
+  const relative = path.relative(ROOT, file);
+  return path.join(FOLDER, `${file.startsWith(ROOT + path.sep) ? relative : encodeURIComponent(relative)}.js`);
 }

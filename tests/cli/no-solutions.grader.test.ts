@@ -122,17 +122,29 @@ test('of the folder of a part, the npm package has only the listed names', async
 
 const withSandbox = needing('a bubblewrap that may create namespaces', findSandbox().sandbox !== undefined);
 
-withSandbox.test('of the folder of a part, the sandbox of a checkout shows only the listed names', async () => {
+/** Runs a shell command in the sandbox of the checkout, after a process has loaded and so cached a solution. */
+function inSandbox(command: string): Promise<string> {
   user.write(
-    'job/labs/list.js',
-    `const { findSandbox } = require('../../checkout/teach/class/jobs/sandbox.ts');
-    const [program, ...words] = findSandbox().sandbox.wrap(process.cwd() + '/job', ['find', process.argv[2]]);
+    'job/labs/run.js',
+    `require('../../checkout/reference/lab1/raw-api.ts');
+    require('../../checkout/${PART}/second-solution/properties.ts');
+    const { findSandbox } = require('../../checkout/teach/class/jobs/sandbox.ts');
+    const [program, ...words] = findSandbox().sandbox.wrap(process.cwd() + '/job', ${JSON.stringify(['sh', '-c', command])});
     require('node:child_process').execFileSync(program, words, { stdio: 'inherit' });`,
   );
-  const listing = await user.output(
-    'node -r ./checkout/harness/typescript/register.js job/labs/list.js "$PWD/checkout"',
-  );
-  expect(plantedIn(listing)).toEqual(PUBLIC_FILES);
+  return user.output('node -r ./checkout/harness/typescript/register.js job/labs/run.js');
+}
+
+withSandbox.test('of the folder of a part, the sandbox of a checkout shows only the listed names', async () => {
+  expect(plantedIn(await inSandbox(`find "${checkout.path}/grader"`))).toEqual(PUBLIC_FILES);
+});
+
+withSandbox.test('the sandbox of a checkout shows the cache of compiled code, but no solution in it', async () => {
+  const search = (text: string): Promise<string> => inSandbox(`grep -rlE '${text}' "${checkout.path}/.cache" | wc -l`);
+  expect([await search('function findSandbox'), await search(`${MARKERS.reference}|${MARKERS.part}`)]).toEqual([
+    '1\n',
+    '0\n',
+  ]);
 });
 
 describe.each([

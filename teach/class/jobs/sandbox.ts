@@ -4,7 +4,7 @@ import { isAbsolute, join, normalize } from 'node:path';
 
 import type { SandboxFlags } from '#cli/sandbox-options';
 import { type System, THIS_SYSTEM } from '#server/system/system';
-import { publicPathsOfParts } from '#grader/catalogue/public-files';
+import { PARTS_FOLDER, publicPathsOfParts } from '#grader/catalogue/public-files';
 import { IS_INSTALLED, PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
@@ -44,7 +44,6 @@ const OWN = [
   'teach/class/jobs',
   // The suites of lab6 load the SQL front end, which imports the stubs.
   'labs',
-  ...['compiled', 'bytecode'].map((name) => `.cache/${name}`),
   ...['cache-folder', 'edition', 'file-error', 'root', 'shell-command', 'usage-error', 'version'].map(
     (name) => `grader/${name}.ts`,
   ),
@@ -109,10 +108,21 @@ function sharedMounts(): readonly string[] {
   // Hide a TypeKV that is inside a folder of the system.
   if (isInSystem(PROJECT_ROOT)) words.push('--tmpfs', PROJECT_ROOT);
   for (const path of filesOfNode()) if (!isInSystem(path)) words.push(...readOnly(path));
-  for (const path of [...OWN, ...publicPathsOfParts()]) words.push(...readOnly(join(PROJECT_ROOT, path)));
+  // Each mount costs time in every job, and a package has only the public files.
+  const ofParts = IS_INSTALLED ? [PARTS_FOLDER] : publicPathsOfParts();
+  for (const path of [...OWN, ...ofParts])
+    words.push(...readOnly(join(PROJECT_ROOT, path)), ...readOnly(compiledOutputOf(path)));
   // The version of the build tells `isInstalled` that this is a package.
   if (IS_INSTALLED) words.push(...readOnly(join(PROJECT_ROOT, 'dist', 'version.txt')), ...hoistedPackages());
   return words;
+}
+
+/**
+ * The cached output of a file or folder of TypeKV: see `harness/typescript/register.js`. The rest of that cache stays
+ * hidden, and so does Node's cache of bytecode, because both can have the reference.
+ */
+function compiledOutputOf(path: string): string {
+  return join(PROJECT_ROOT, '.cache', 'compiled', path.endsWith('.ts') ? `${path}.js` : path);
 }
 
 function isInSystem(path: string): boolean {
