@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Finding } from '#cli/checkout';
 import { NAVIGATION, cheatSheetFile } from '#cli/docs/navigation';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import type { SuiteFile } from '#grader/catalogue/part-exports';
 import { loadPartModule } from '#grader/catalogue/part-modules';
 import { PARTS_FOLDER } from '#grader/catalogue/public-files';
 import { mutantsFolder } from '#grader/mutants/mutants';
@@ -99,9 +100,10 @@ function checkStubs({ name, folder }: Part, differences: readonly string[]): Fin
   return stale.map((difference) => ({ where: name, problem: difference, action: 'run npx typekv stubs' }));
 }
 
-/** `undefined` if the folder has no list of tests yet. */
+/** `undefined` if the folder has no file that lists its tests. */
 function loadSuite(folder: string): readonly GradedTest[] | undefined {
-  return loadPartModule(folder, 'tests/index.ts')?.tests;
+  const suite: Partial<SuiteFile> | undefined = loadPartModule(folder, 'tests/index.ts');
+  return suite && (suite.tests ?? []);
 }
 
 function checkTests({ name, folder }: Part): Finding[] {

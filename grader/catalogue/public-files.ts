@@ -2,7 +2,8 @@
  * Decides which files of `grader/parts/` may leave the checkout. The others, such as mutants, give the solution away.
  *
  * The only list is `files` in `package.json`, because npm reads no other. It names what is allowed, so a new file or
- * folder of a part stays private until someone adds its name there.
+ * folder of a part stays private until someone adds its name there. npm also leaves out our own tests of these files,
+ * such as `tests/cheats.test.ts`. The sandbox and the site do not, so such a test must not contain a solution.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -47,23 +47,27 @@ async function recordFigures(names: readonly string[]): Promise<ExitCode> {
     return EXIT.pointsLost;
   }
   const measured = new Map(runs.map((run) => [run.test.id, run.figures()]));
-  for (const folder of new Set(parts.map((part) => part.folder))) writeFigures(folder, measured);
+  const files = [...new Set(parts.map(({ folder }) => folder))].flatMap((folder) => writeFigures(folder, measured));
   const count = [...measured.values()].filter(Boolean).length;
-  print(`Recorded the measurements of ${quantity(count, 'test')} in ${figuresFile('PART')}.`);
+  print([`Recorded the measurements of ${quantity(count, 'test')}.`, ...files].join('\n  '));
   return EXIT.pass;
 }
 
-function figuresFile(folder: string): string {
-  return `${PARTS_FOLDER}/${folder}/costs/figures.json`;
-}
-
-/** The tests of the folder that have not run keep their figures. */
-function writeFigures(folder: string, measured: ReadonlyMap<string, FigureValues | undefined>): void {
+/**
+ * The tests of the folder that have not run keep their figures.
+ * @returns the path of the file, unless the folder has no figures
+ */
+function writeFigures(folder: string, measured: ReadonlyMap<string, FigureValues | undefined>): readonly string[] {
+  const file = `${PARTS_FOLDER}/${folder}/costs/figures.json`;
   const names = EDITION.suites.filter((part) => part.folder === folder).map(({ name }) => name);
   const tests = [...suiteOf(folder), ...planWorkloads(names, EDITION).map(({ test }) => test)];
   const figures = tests
     .map(({ id }) => [id, measured.has(id) ? measured.get(id) : REFERENCE_FIGURES[id]] as const)
     .filter(([, values]) => values !== undefined);
-  if (figures.length === 0) removeIfExists(join(PROJECT_ROOT, figuresFile(folder)));
-  else writeFiles(PROJECT_ROOT, new Map([[figuresFile(folder), asJson(Object.fromEntries(figures))]]));
+  if (figures.length === 0) {
+    removeIfExists(join(PROJECT_ROOT, file));
+    return [];
+  }
+  writeFiles(PROJECT_ROOT, new Map([[file, asJson(Object.fromEntries(figures))]]));
+  return [file];
 }
