@@ -9,7 +9,8 @@ import { kindOf, reasonsOf } from '#grader/output/failure-reasons';
 import { FailedSeeds } from '#grader/result-cache/failed-seeds';
 import { RememberedResults } from '#grader/result-cache/remembered-results';
 import { testResult } from '#grader/run/collect';
-import { type PlannedRun, confirmFailure, isExplainable } from '#grader/run/explain/confirm';
+import { confirmFailure } from '#grader/run/explain/confirm';
+import { type PlannedRun, isExplainable } from '#grader/run/explain/planned-run';
 import { mayComeBefore } from '#grader/run/explain/order-of-work';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import type { GradePool } from '#grader/run/make-pool';
@@ -186,7 +187,7 @@ export class FailureSearch {
   }
 
   private async confirm(failed: PlannedRun): Promise<void> {
-    await confirmFailure(this.options.takePool(), failed, 'full');
+    failed.run.addConfirmation(await confirmFailure(this.options.takePool(), failed, 'full'));
     this.add(this.resultOf(failed.run), failed.plan);
   }
 

@@ -22,7 +22,8 @@ import { runningCode } from '#grader/result-cache/running-code';
 import { PROJECT_ROOT } from '#grader/root';
 import { failedClause, testResult } from '#grader/run/collect';
 import { encodingWarnings } from '#grader/run/encoding-warnings';
-import { type PlannedRun, checkWholeSeed } from '#grader/run/explain/confirm';
+import { checkWholeSeed } from '#grader/run/explain/check-calls';
+import type { PlannedRun } from '#grader/run/explain/planned-run';
 import { EarlierParts } from '#grader/run/explain/earlier-parts';
 import { optionalAsync, takeOmissions } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
@@ -186,7 +187,7 @@ export class WatchRound {
   /** A correction may let another failure come first, so the last screen's test is checked, too. */
   private async checkProgress(shown: PlannedRun): Promise<void> {
     const check = async (failed: PlannedRun): Promise<ShownFailure> => {
-      await checkWholeSeed(this.pool, failed);
+      failed.run.checked ??= await checkWholeSeed(this.pool, failed);
       const test = testResult(failed.run, { code: this.watched, reportOf: () => null });
       return { test, clauses: failed.run.seenClauses };
     };

@@ -28,7 +28,7 @@ afterAll(() => {
 const STAGES: readonly (readonly [missing: string, ...FunctionOfFile])[] = [
   ['the lines of your code', 'grader/worker/student-view.ts', 'studentView'],
   ['the story and the report', 'grader/worker/run-task.ts', 'explain'],
-  ['the story and the report', 'grader/run/explain/confirm.ts', 'explainTask'],
+  ['the story and the report', 'grader/run/explain/planned-run.ts', 'explainTask'],
   ['the shrinking', 'harness/shrinking/shrink.ts', 'shrink'],
   ['the search for a wrong call', 'grader/diagnosis/contracts/checked-solution.ts', 'CheckedSolution.prototype.run'],
   ['the story', 'harness/report/story/from-trace/explain-run.ts', 'explainRun'],

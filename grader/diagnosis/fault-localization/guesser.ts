@@ -1,5 +1,5 @@
 import type { Course } from '#grader/catalogue/course';
-import { type PlannedRun, isExplainable } from '#grader/run/explain/confirm';
+import { type PlannedRun, isExplainable } from '#grader/run/explain/planned-run';
 import { failedInOrder } from '#grader/run/explain/explain-failures';
 import { urgently } from '#grader/run/budgets';
 import { omit, optionalAsync } from '#grader/run/explain/omissions';

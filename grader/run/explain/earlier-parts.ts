@@ -14,7 +14,8 @@ import { type Place, clauseText } from '#harness/report/story/clue';
 import type { Part } from '#kit/parts';
 
 import type { FailureKind } from './basic-first';
-import { WITHOUT_RUN, checkCalls } from './confirm';
+import { checkCalls } from './check-calls';
+import { WITHOUT_RUN } from './planned-run';
 import { optionalAsync } from './omissions';
 import { inOrderOfWork } from './order-of-work';
 import type { GradedCode } from './replay-command';

@@ -1,16 +1,19 @@
 import type { Course } from '#grader/catalogue/course';
 import type { GradePool } from '#grader/run/make-pool';
+import type { TestRun } from '#grader/run/test-run';
+import type { Effort } from '#grader/worker/task';
 
-import {
-  type PlannedRun,
-  checkWholeSeed,
-  confirmFailure,
-  isExplainable,
-  needsConfirmation,
-  reducedEffort,
-} from './confirm';
+import { checkWholeSeed } from './check-calls';
+import { confirmFailure } from './confirm';
 import { inOrderOfWork } from './order-of-work';
+import { type PlannedRun, isExplainable, needsConfirmation } from './planned-run';
 import { type FailureOfTest, groupByReason } from './reasons';
+
+/**
+ * A longer run gets a report only if it is shrunk. Keeping its events costs several times as much as the run itself,
+ * and a report could show only some of them. The trace hash does not depend on whether events are kept.
+ */
+const BRIEF_EVENTS_MAX = 10_000;
 
 export interface ExplainOptions {
   readonly course: Course;
@@ -36,8 +39,10 @@ export async function explainFailures(
     let left = waiting.length;
     onProgress(left);
     const confirm = async (failure: PlannedRun): Promise<void> => {
-      await confirmFailure(pool, failure, shrunk.includes(failure) ? 'full' : reducedEffort(failure.run));
-      if (failure.run.explanation !== undefined) await checkWholeSeed(pool, failure);
+      const { run } = failure;
+      const effort = shrunk.includes(failure) ? 'full' : reducedEffort(run);
+      run.addConfirmation(await confirmFailure(pool, failure, effort));
+      if (run.explanation !== undefined) run.checked ??= await checkWholeSeed(pool, failure);
       onProgress(--left);
     };
     await Promise.all(waiting.filter((failure) => shrunk.includes(failure)).map(confirm));
@@ -46,6 +51,13 @@ export async function explainFailures(
     // A confirmation can replace a failure, and so another one can come first.
     waiting = shownFirst(runs, course).filter(({ run }) => run.effort !== 'full');
   }
+}
+
+/** The effort for a failure that is not shown first. */
+function reducedEffort(run: TestRun): Effort {
+  const { events } = run.runOf(run.smallestFailure!.seed)!;
+  // A student cannot run a hidden test again to get its report.
+  return events > BRIEF_EVENTS_MAX && run.test.origin?.isHidden !== true ? 'clause' : 'brief';
 }
 
 /** The failed tests, in the order in which a grade shows them. */

@@ -2,7 +2,7 @@ import { urgently } from '#grader/run/budgets';
 import type { GradePool } from '#grader/run/make-pool';
 import { TestRun } from '#grader/run/test-run';
 
-import { type PlannedRun, explainTask, isExplainable, needsConfirmation } from './confirm';
+import { type PlannedRun, explainTask, isExplainable, needsConfirmation } from './planned-run';
 import { omit } from './omissions';
 
 /** The budget of shrinking, in events: about half a second in a worker that has just started. */

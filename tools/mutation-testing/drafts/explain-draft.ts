@@ -9,7 +9,7 @@ import type { Files } from '#grader/mutants/files';
 import type { Mutant } from '#grader/mutants/mutants';
 import { LISTED_MAX, brokenFunctions, clausesByTest } from '#grader/output/other-failures';
 import { testResult } from '#grader/run/collect';
-import { checkCalls } from '#grader/run/explain/confirm';
+import { checkCalls } from '#grader/run/explain/check-calls';
 import { inOrderOfWork } from '#grader/run/explain/order-of-work';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import { select } from '#grader/run/plan/plan';

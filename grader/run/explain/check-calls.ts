@@ -1,0 +1,41 @@
+/** Repeats a failing seed with the contracts, to find the calls of the solution that break a clause. */
+import { urgently } from '#grader/run/budgets';
+import type { GradePool } from '#grader/run/make-pool';
+import type { TestRun } from '#grader/run/test-run';
+import type { CheckedCalls, ExplainTask } from '#grader/worker/task';
+import { COURSE_PARTS } from '#kit/parts';
+
+import { omit, optionalAsync } from './omissions';
+import { type PlannedRun, explainTask, isExplainable } from './planned-run';
+
+/** Returns `undefined` if the worker gives no answer. */
+export async function checkCalls(
+  pool: GradePool,
+  run: Omit<ExplainTask, 'kind' | 'maxEvents' | 'effort'>,
+): Promise<CheckedCalls | undefined> {
+  const end = await pool.submit({ ...run, kind: 'explain', maxEvents: 0, effort: 'clause' }, urgently()).end;
+  if (end?.kind !== 'done' || end.result.kind !== 'explain') return undefined;
+  const { checked, omissions = [] } = end.result;
+  omit(...omissions);
+  return checked;
+}
+
+/**
+ * Checks the unshrunk run of the failing seed, for `TestRun.checked`. This needs no limit of its own, because it keeps
+ * no events, and so costs less than the explanation of the same seed.
+ *
+ * @returns `undefined` if the seed cannot be repeated, or if its explanation already has the same clauses
+ */
+export async function checkWholeSeed(pool: GradePool, failed: PlannedRun): Promise<CheckedCalls | undefined> {
+  if (!isExplainable(failed.run) || !mayLackClauses(failed.run)) return undefined;
+  return optionalAsync('contracts', () => checkCalls(pool, explainTask(failed, 0)));
+}
+
+function mayLackClauses({ test, explanation }: TestRun): boolean {
+  if (explanation === undefined) return true;
+  // The contracts of a scripted test continue after a broken clause, and shrinking removes the calls that show the
+  // other mistakes.
+  const isScripted = test.kind === 'simulated' && test.method === 'scripted';
+  const hasContracts = COURSE_PARTS.some(({ name }) => name === test.part);
+  return explanation.isShrunk === true && isScripted && hasContracts;
+}
