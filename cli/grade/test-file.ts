@@ -1,17 +1,14 @@
-/** `--file`: reads a student's own test file with its helpers. */
-import { existsSync, statSync } from 'node:fs';
-import { basename, dirname, posix, resolve, sep } from 'node:path';
+/** `--file`: adds the tests of a student's own file to the course. */
+import { basename, resolve, sep } from 'node:path';
 
 import { warnOnce } from '#cli/print';
 import type { Course } from '#grader/catalogue/course';
 import { extraTestsOf } from '#grader/catalogue/extra-tests';
-import { pathsOfImport } from '#grader/catalogue/load-extra-tests';
+import type { GradedTest } from '#grader/catalogue/graded-test';
 import { checkSection } from '#grader/next/lesson-page';
 import { UsageError } from '#grader/usage-error';
-import { readUserText } from '#grader/user-text';
-import { loadCompiler } from '#harness/typescript/load-compiler';
-import { decodeText } from '#kit/decode-text';
-import { isOwnTest } from '#server/system/list-files';
+
+import { isFile, readTestSources } from './test-sources';
 
 /**
  * The same course, but with the tests of the file as its only extra tests.
@@ -20,65 +17,44 @@ import { isOwnTest } from '#server/system/list-files';
 export function withTestFile(base: Course, file: string): Course {
   if (!isFile(file)) throw new UsageError(`--file ${file}: there is no such file.`);
   if (!file.endsWith('.ts')) throw new UsageError(`--file ${file}: the name of a test file must end with .ts.`);
+
   const path = pathInProject(file, base);
-  const sources = withHelpers(path, resolve(file));
-  const files = { public: [path], hidden: [], sources, labs: base.files?.labs ?? [], ungraded: true };
-  const course = base.with({ files, findOptions: ['--file', file] });
+  const sources = readTestSources({ path, file: resolve(file) });
+  const labs = base.files?.labs ?? [];
+  const course = base.with({
+    files: { public: [path], hidden: [], sources, labs, ungraded: true },
+    findOptions: ['--file', file],
+  });
+
   const tests = extraTestsOf(course);
   if (tests.length === 0)
     throw new UsageError(`--file ${file}: it has no tests. Import test from 'typekv/lab', and call it.`);
-  for (const test of tests) {
-    const place = (): string => test.origin!.place() ?? path;
-    if (tests.find(({ title }) => title === test.title) !== test)
-      throw new UsageError(`${place()}: an earlier test has the same title. Choose another one.`);
-    const { problem, warning } = checkSection(test, course);
-    if (problem !== undefined) throw new UsageError(`${place()}: the test ${problem}`);
-    if (warning !== undefined) warnOnce(`${place()}: the test ${warning}`);
-  }
+  checkTests(tests, course, path);
   return course;
 }
 
 /** The path of a file in a project: `labs/lab2b/x.test.ts`. Only its name if it is not in the folder of a part. */
 function pathInProject(file: string, { folders }: Course): string {
-  const names = resolve(file).split(sep);
-  const folder = names.findLastIndex((name) => folders.includes(name));
-  return folder < 0 ? basename(file) : ['labs', ...names.slice(folder)].join('/');
+  const segments = resolve(file).split(sep);
+  const partIndex = segments.findLastIndex((segment) => folders.includes(segment));
+  if (partIndex < 0) return basename(file);
+  return ['labs', ...segments.slice(partIndex)].join('/');
 }
 
-/** The texts of a test file and of the files that it imports, by path. Files of the solution are left out. */
-function withHelpers(first: string, firstFile: string): Record<string, string> {
-  const fileAt = (path: string): string => resolve(dirname(firstFile), posix.relative(posix.dirname(first), path));
-  const sources = new Map([[first, readUserText(firstFile)]]);
-  // The loop also visits the entries that it adds.
-  for (const [importer, text] of sources) {
-    for (const name of importsIn(text).filter((each) => each.startsWith('.'))) {
-      const path = pathsOfImport(importer, name).find((each) => isFile(fileAt(each)));
-      if (path === undefined) throw new UsageError(`${importer} cannot import '${name}': there is no such file.`);
-      const file = fileAt(path);
-      const imported = readUserText(file, file, decodeText);
-      if (!path.startsWith('labs/') || isTestCode(path) || importsIn(imported).includes('typekv/lab'))
-        sources.set(path, readUserText(file));
-    }
+/**
+ * Checks that each test has its own title, and names a section of its page.
+ * @param path names the place of a test whose line is not known
+ */
+function checkTests(tests: readonly GradedTest[], course: Course, path: string): void {
+  const placeOf = (test: GradedTest): string => test.origin!.place() ?? path;
+  const titles = new Set<string>();
+  for (const test of tests) {
+    if (titles.has(test.title))
+      throw new UsageError(`${placeOf(test)}: an earlier test has the same title. Choose another one.`);
+    titles.add(test.title);
+
+    const { problem, warning } = checkSection(test, course);
+    if (problem !== undefined) throw new UsageError(`${placeOf(test)}: the test ${problem}`);
+    if (warning !== undefined) warnOnce(`${placeOf(test)}: the test ${warning}`);
   }
-  return Object.fromEntries(sources);
-}
-
-/** Whether a file in `labs/` is no part of a solution, as in `labs/tsconfig.json`. */
-function isTestCode(path: string): boolean {
-  return isOwnTest(path) || path.includes('/testing/');
-}
-
-/** Empty for a file with a syntax error, which is reported when the file is loaded. */
-function importsIn(text: string): readonly string[] {
-  const compiler = loadCompiler();
-  try {
-    const { body } = compiler.parseSync(text, { syntax: 'typescript', decorators: true });
-    return body.flatMap((statement) => ('source' in statement ? (statement.source?.value ?? []) : []));
-  } catch {
-    return [];
-  }
-}
-
-function isFile(file: string): boolean {
-  return existsSync(file) && statSync(file).isFile();
 }
