@@ -14,7 +14,9 @@ import { printTimestamp } from '#kit/timestamp';
 import type * as Mvcc from '#labs/lab4a/mvcc';
 
 import { type ReadEntry, checkReads } from './observed-reads';
-import { describeKey, lockIn, recordsIn, showLock, showRecord, showRow, showWrite, valueIn } from './stored-keys';
+import { showRow } from './show-comparison';
+import { describeKey, showLock, showRecord, showWrite } from './show-keys';
+import { lockIn, recordsIn, valueIn } from './stored-keys';
 
 const RETURNS_LOCK: Clause = {
   broken: 'did not return the lock that the key has in the snapshot',

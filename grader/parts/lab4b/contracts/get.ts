@@ -1,5 +1,6 @@
 import { type Clause, type Contracts, underCourseRule } from '#grader/diagnosis/contracts/contract';
-import { describeKey, lockIn, valueIn } from '#grader/parts/lab4a/contracts/stored-keys';
+import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
+import { lockIn, valueIn } from '#grader/parts/lab4a/contracts/stored-keys';
 import { StoredKey } from '#grader/parts/scenarios/mvcc/stored-key';
 import {
   errorFields,

@@ -1,6 +1,7 @@
 import type { Breach } from '#grader/diagnosis/contracts/breach';
 import { type Clause, type Contracts, underCourseRule } from '#grader/diagnosis/contracts/contract';
-import { describeKey, showItems, showSafely } from '#grader/parts/lab4a/contracts/stored-keys';
+import { showItems, showSafely } from '#grader/parts/lab4a/contracts/show-comparison';
+import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
 import { showList } from '#grader/diagnosis/contracts/values';
 import { lockedBy, storedValue } from '#grader/parts/scenarios/mvcc/records';
 import { type RegionModel, modelOfKey, obstacleOf, withLocks } from '#grader/parts/scenarios/mvcc/region-model';

@@ -1,5 +1,6 @@
 import type { Clause, Contracts } from '#grader/diagnosis/contracts/contract';
-import { describeKey, showRow } from '#grader/parts/lab4a/contracts/stored-keys';
+import { showRow } from '#grader/parts/lab4a/contracts/show-comparison';
+import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
 import { type Progress, findWrongChange, isCommitted, progressOn } from '#grader/parts/lab4b/contracts/changes';
 import { checkRequest } from '#grader/parts/lab4b/contracts/requests';
 import { sameResponse } from '#grader/parts/scenarios/transactions/compare-responses';

@@ -1,5 +1,7 @@
 import { type Clause, type Contracts, underCourseRule } from '#grader/diagnosis/contracts/contract';
-import { describeKey, firstKeyIn, lockIn, recordsIn, showItems } from '#grader/parts/lab4a/contracts/stored-keys';
+import { showItems } from '#grader/parts/lab4a/contracts/show-comparison';
+import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
+import { firstKeyIn, lockIn, recordsIn } from '#grader/parts/lab4a/contracts/stored-keys';
 import {
   DESCRIBES_LOCK,
   IGNORES_LATER_LOCK,

@@ -1,6 +1,7 @@
 import type { Clause, Contracts } from '#grader/diagnosis/contracts/contract';
 import { checkReads } from '#grader/parts/lab4a/contracts/observed-reads';
-import { describeKey, firstKeyIn } from '#grader/parts/lab4a/contracts/stored-keys';
+import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
+import { firstKeyIn } from '#grader/parts/lab4a/contracts/stored-keys';
 import { PASSES_READ_ERRORS } from '#grader/parts/lab4b/contracts/requests';
 import { printBytes } from '#kit/bytes';
 import type * as Scanner from '#labs/lab4c/scanner';
