@@ -2,7 +2,7 @@ import type { Moment } from '#cli/debug/messages';
 
 import type { Branch } from './branch';
 import type { WorkerConnection } from './connection';
-import { firstAfter } from './window';
+import { firstAfter } from './trace-steps';
 
 /** The maximum number of cached moments (states of the simulation between two events). Each takes about 20 kB. */
 const KEPT_MAX = 300;

@@ -1,7 +1,7 @@
 import { byId } from '#browser/report/element';
 
 import type { PageSession } from './session';
-import { isRoutineStep } from './window';
+import { isRoutineStep } from './trace-steps';
 
 /** How long each event is shown at normal speed. */
 const EVENT_MS = 700;

@@ -3,7 +3,7 @@ import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import { quantity } from '#kit/quantity';
 
 import type { WorkerConnection } from './connection';
-import { milliseconds } from './window';
+import { milliseconds } from './trace-steps';
 
 const RUNS_MAX = 2_000;
 

@@ -17,7 +17,7 @@ import type { Branch } from './branch';
 import { type WorkerConnection, Refused } from './connection';
 import { Moments, stepBefore } from './moments';
 import { Searcher } from './searcher';
-import { firstAfter, milliseconds } from './window';
+import { firstAfter, milliseconds } from './trace-steps';
 
 /** A pending event or a store, by its id or name. */
 export type Choice = { readonly kind: 'event' | 'store'; readonly id: string };

@@ -2,7 +2,7 @@ import { button, byId } from '#browser/report/element';
 
 import type { Mark } from './marks';
 import type { PageSession } from './session';
-import { milliseconds } from './window';
+import { milliseconds } from './trace-steps';
 
 const COLORS: Readonly<Record<Mark['kind'], string>> = {
   leader: 'leader',

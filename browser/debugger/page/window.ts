@@ -1,33 +1,22 @@
+/** Selects the part of a trace that the diagram shows, and places its events in columns. */
 import type { StepEvent } from '#cli/debug/messages';
-import { type RunModel, runModelOf } from '#harness/report/model/run-model';
-import type { FailureReport } from '#harness/report/report-data';
-import { STEP_LENGTH } from '#harness/report/model/step-axis';
 import { ENDS, subjectOf } from '#harness/report/decisive-part';
+import { type RecordedRun, type RunModel, runModelOf } from '#harness/report/model/run-model';
+import { STEP_LENGTH } from '#harness/report/model/step-axis';
 
-/** Routine kinds of events. A step that has only such events, as most steps do, gets no column in the diagram. */
-const ROUTINE: ReadonlySet<string> = new Set(['timer', 'get', 'next', 'written', 'state', 'reader', 'log']);
+import { firstAfter, isRoutine, timeAfter } from './trace-steps';
 
-/** Empty values for the report fields that the debugger does not show. */
-const NO_REPORT: FailureReport = {
-  title: '',
-  testId: '',
-  seed: 0,
-  shownSeed: 0,
-  verdict: 'pass',
-  property: '',
-  message: '',
-  story: { actors: [], steps: [] },
-  references: '',
-  docs: '',
-  replay: '',
-  axis: 'step',
-  leftOut: 0,
-  actors: [],
-  faults: [],
-  events: [],
-  illegalOperations: [],
-  history: '',
-};
+/** The kinds of events that change the state of a store. The last one counts, however old it is. */
+const STANDING: ReadonlySet<string> = new Set(['status', 'description', 'start', 'crash', 'pause', 'resume']);
+
+/** The kinds of events that begin or end a message or a call. */
+const PASSING: ReadonlySet<string> = new Set(['send', 'receive', 'drop', 'invoke', 'return', 'file', 'file done']);
+
+/**
+ * How many events before the first visible step are searched for messages and calls that are still in flight. Older
+ * ones would start at the left edge of the picture anyway.
+ */
+const SEARCHED_EVENTS = 1_000;
 
 /**
  * The last few steps up to the current one, which the diagram shows. Computing them takes time proportional to their
@@ -38,7 +27,7 @@ export interface Recent {
    * The model from which these steps are drawn. In it, an event's position is its column number times `STEP_LENGTH`.
    * Events that precede the first column are at position 0.
    */
-  readonly run: RunModel;
+  readonly run: RunModel<RecordedRun>;
   /** The step number that each column of the diagram shows, from left to right. */
   readonly steps: readonly number[];
   /** The virtual time of each column, for display. */
@@ -53,56 +42,51 @@ export function recentSteps(
   { columns, actors }: { columns: number; actors: readonly string[] },
 ): Recent {
   const end = firstAfter(trace, step);
-  const steps: number[] = [];
-  let begin = end;
-  while (begin > 0) {
-    const event = trace[begin - 1]!;
-    const isNew = steps[0] !== event.step && (event.step === step || !ROUTINE.has(event.kind));
-    if (isNew && steps.length === columns) break;
-    if (isNew) steps.unshift(event.step);
-    begin--;
-  }
-  const shown = trace.slice(begin, end);
-  const columnOf = new Map(steps.map((one, index) => [one, index + 1]));
-  let column = 0;
-  const placed = shown.map((event) => ({ ...event, at: (column = columnOf.get(event.step) ?? column) * STEP_LENGTH }));
-  const before = stillTrue(trace, begin).map((event) => ({ ...event, at: 0 }));
-  const events = [...before, ...placed];
-  const lastStep = events.flatMap((event, index) => (event.step === step ? [index] : []));
-  const times = steps.map((one) => timeAfter(trace, one));
-  return { run: runModelOf({ ...NO_REPORT, actors, events }), steps, times, lastStep };
-}
+  const { steps, begin } = chooseSteps(trace, { end, current: step, columns });
 
-/** Whether a step has only routine events, such as a timer without an effect. */
-export function isRoutineStep(trace: readonly StepEvent[], step: number): boolean {
-  return trace.slice(firstAfter(trace, step - 1), firstAfter(trace, step)).every(({ kind }) => ROUTINE.has(kind));
-}
+  const atLeftEdge = stillTrue(trace, begin).map((event) => ({ ...event, at: 0 }));
+  const events = [...atLeftEdge, ...placeInColumns(trace.slice(begin, end), steps)];
 
-/** The index of the first event after `step`. It uses binary search, because a trace can have 100,000 events. */
-export function firstAfter(trace: readonly StepEvent[], step: number): number {
-  let [low, high] = [0, trace.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (trace[middle]!.step <= step) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
-/** The virtual time after `step`, for display: `12.3 ms`. */
-export function timeAfter(trace: readonly StepEvent[], step: number): string {
-  return milliseconds(trace[firstAfter(trace, step) - 1]?.at ?? 0);
-}
-
-export function milliseconds(micros: number): string {
-  return `${(micros / 1000).toFixed(1)} ms`;
+  return {
+    run: runModelOf({ actors, events }),
+    steps,
+    times: steps.map((shown) => timeAfter(trace, shown)),
+    lastStep: events.flatMap((event, index) => (event.step === step ? [index] : [])),
+  };
 }
 
 /**
- * How many events before the first visible step are searched for messages and calls that are still in flight. Older
- * ones would start at the left edge of the picture anyway.
+ * Goes back from the index `end` until the columns are full. A step with only routine events gets no column, unless it
+ * is the current one.
+ *
+ * @returns the step of each column, and the index of the first event that is shown
  */
-const SEARCHED_EVENTS = 1_000;
+function chooseSteps(
+  trace: readonly StepEvent[],
+  { end, current, columns }: { end: number; current: number; columns: number },
+): { steps: readonly number[]; begin: number } {
+  const steps: number[] = [];
+  for (let index = end - 1; index >= 0; index--) {
+    const event = trace[index]!;
+    const deservesColumn = event.step === current || !isRoutine(event);
+    if (!deservesColumn || event.step === steps[0]) continue;
+    if (steps.length === columns) return { steps, begin: index + 1 };
+    steps.unshift(event.step);
+  }
+  return { steps, begin: 0 };
+}
+
+/** Replaces each event's time with the position of its column. A step without a column joins the one to its left. */
+function placeInColumns(events: readonly StepEvent[], steps: readonly number[]): StepEvent[] {
+  const columnOfStep = new Map(steps.map((step, index) => [step, index + 1]));
+  const placed: StepEvent[] = [];
+  let column = 0;
+  for (const event of events) {
+    column = columnOfStep.get(event.step) ?? column;
+    placed.push({ ...event, at: column * STEP_LENGTH });
+  }
+  return placed;
+}
 
 /**
  * The events before the first visible step that still affect the diagram: the last status of each store, unanswered
@@ -111,15 +95,16 @@ const SEARCHED_EVENTS = 1_000;
 function stillTrue(trace: readonly StepEvent[], end: number): StepEvent[] {
   const found: StepEvent[] = [];
   const seen = new Set<string>();
-  for (let i = end - 1; i >= 0; i--) {
-    const event = trace[i]!;
-    if (!STANDING.has(event.kind) && (i < end - SEARCHED_EVENTS || !PASSING.has(event.kind))) continue;
-    const name = subjectOf(event);
-    if (!seen.has(name) && !ENDS.has(event.kind)) found.push(event);
-    seen.add(name);
+  for (let index = end - 1; index >= 0; index--) {
+    const event = trace[index]!;
+    const isRecent = index >= end - SEARCHED_EVENTS;
+    const mayMatter = STANDING.has(event.kind) || (isRecent && PASSING.has(event.kind));
+    if (!mayMatter) continue;
+
+    // We go backwards, so the first event that we see of a subject is its latest.
+    const subject = subjectOf(event);
+    if (!seen.has(subject) && !ENDS.has(event.kind)) found.push(event);
+    seen.add(subject);
   }
   return found.reverse();
 }
-
-const STANDING: ReadonlySet<string> = new Set(['status', 'description', 'start', 'crash', 'pause', 'resume']);
-const PASSING: ReadonlySet<string> = new Set(['send', 'receive', 'drop', 'invoke', 'return', 'file', 'file done']);

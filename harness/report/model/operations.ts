@@ -20,8 +20,8 @@ export interface ObservedOperation {
 /** The client operations of a run, in the order of their invocations. */
 export function operationsOf({
   events,
-  illegalOperations,
-}: Pick<FailureReport, 'events' | 'illegalOperations'>): ObservedOperation[] {
+  illegalOperations = [],
+}: Pick<FailureReport, 'events'> & Partial<Pick<FailureReport, 'illegalOperations'>>): ObservedOperation[] {
   const operations = new Map<string, ObservedOperation>();
   const illegal = new Set(illegalOperations.map(({ actor, operation }) => operationKey(actor, operation)));
   const endOfRun = events.at(-1)?.at ?? 0;

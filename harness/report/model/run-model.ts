@@ -7,9 +7,12 @@ import { stepsOf } from '#harness/report/model/steps';
 import type { FailureReport } from '#harness/report/report-data';
 import type { StoreStatus } from '#harness/trace/vocabulary';
 
+/** The fields of a report from which a model is computed. The debugger has them, too, for a run that has not failed. */
+export type RecordedRun = Pick<FailureReport, 'actors' | 'events'> & Partial<Pick<FailureReport, 'illegalOperations'>>;
+
 /** The run of a report, with the relations between its events: messages, operations and the timelines of the actors. */
-export interface RunModel {
-  readonly report: FailureReport;
+export interface RunModel<Report extends RecordedRun = FailureReport> {
+  readonly report: Report;
   /** Whether the messages are of the solution's own design, so that their names mean nothing to the report. */
   readonly hasOwnProtocol: boolean;
   readonly transmissions: readonly Transmission[];
@@ -33,7 +36,7 @@ export interface RunModel {
   readonly endOfRun: number;
 }
 
-export function runModelOf(report: FailureReport): RunModel {
+export function runModelOf<Report extends RecordedRun>(report: Report): RunModel<Report> {
   const { messages, transmissions } = transmissionsOf(report.events);
   const operations = operationsOf(report);
   const stores = report.actors.filter((actor) => !isClientActor(actor));

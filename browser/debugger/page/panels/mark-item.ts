@@ -2,7 +2,7 @@ import { button, element } from '#browser/report/element';
 
 import type { Mark } from '../marks';
 import type { PageSession } from '../session';
-import { timeAfter } from '../window';
+import { timeAfter } from '../trace-steps';
 
 /** A list item for a notable step. A click jumps to the step. */
 export function markItem(session: PageSession, { step, actor, text, kind }: Mark, isHere: boolean): HTMLElement {

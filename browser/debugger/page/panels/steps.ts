@@ -5,7 +5,7 @@ import type { Decision } from '#harness/simulation/decisions/decision';
 import { differencesOf } from '../compare';
 import type { Mark } from '../marks';
 import type { PageSession } from '../session';
-import { timeAfter } from '../window';
+import { timeAfter } from '../trace-steps';
 import { markItem } from './mark-item';
 
 /** The maximum number of marks in the list. In a long run, those around the current step are shown. */

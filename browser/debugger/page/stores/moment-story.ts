@@ -20,7 +20,7 @@ import { ofKind } from '#harness/trace/trace';
 
 import { withDescriptions } from '../described';
 import { CELLS_MAX, type LogWindow, dataBox, head, raftBox } from './store-boxes';
-import { firstAfter } from '../window';
+import { firstAfter } from '../trace-steps';
 
 const SCHEDULER = 'scheduler';
 
@@ -96,7 +96,7 @@ function fileCells(actor: string, events: readonly StepEvent[]): Cell[] | undefi
 function clientBox(name: string, events: readonly StepEvent[]): ActorState {
   const begin = events.findLastIndex(({ actor, kind }) => actor === name && kind === 'invoke');
   const own = begin === -1 ? [] : events.slice(begin).filter(({ actor }) => actor === name);
-  const operations = operationsOf({ events: own, illegalOperations: [] });
+  const operations = operationsOf({ events: own });
   return { rows: { '': operations.map((operation) => ({ text: describeOperation(operation) })) } };
 }
 
