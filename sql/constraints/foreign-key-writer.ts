@@ -37,6 +37,15 @@ export const BATCH_ROWS = 256;
 
 const NO_REFERENCES: References = { toParents: [], fromChildren: [] };
 
+/** The possible reasons why a change fails. It has a missing parent, a conflict, or both. */
+interface Obstacles {
+  /** The foreign keys through which a child may forbid the change. */
+  readonly fromChildren: readonly Reference[];
+  /** The foreign keys for which the new row has no parent. */
+  readonly withoutParent: readonly Reference[];
+  readonly conflict: RowConflict | undefined;
+}
+
 /** The writer of one statement. After an error, the caller must roll the statement back. */
 export class ForeignKeyWriter {
   readonly rows: StatementRows;
@@ -55,15 +64,15 @@ export class ForeignKeyWriter {
    * @param isSequence whether the changes insert rows with ascending handles
    */
   async prepare(table: Table, changes: readonly RowChange[], isSequence = false): Promise<void> {
-    const { toParents, fromChildren } = this.referencesOf(table);
+    const references = this.referencesOf(table);
     const writer = this.rows.writerOf(table);
     const own = (): Promise<void> =>
       isSequence ? writer.prepareSequence(changes.map(({ next }) => next!)) : writer.prepare(changes);
-    if (toParents.length + fromChildren.length === 0) return own();
+    if (isEmpty(references)) return own();
     await Promise.all([
       own(),
-      ...toParents.map((reference) => this.prepareParents(reference, changes)),
-      ...fromChildren.map((reference) => this.prepareChildren(reference, changes)),
+      ...references.toParents.map((reference) => this.prepareParents(reference, changes)),
+      ...references.fromChildren.map((reference) => this.prepareChildren(reference, changes)),
     ]);
   }
 
@@ -121,40 +130,46 @@ export class ForeignKeyWriter {
   ): Promise<RowConflict | undefined> {
     const { interruption } = this.context.execution;
     if (interruption.isDue) await interruption.pause();
-    const { toParents, fromChildren } = this.referencesOf(table);
-    if (toParents.length + fromChildren.length === 0) return this.rows.tryToWrite(table, change);
-    const losing = fromChildren.filter(({ parent }) => removesKey(change, parent!));
-    for (const reference of losing) checkOwnReference(reference, change);
-    const gaining = toParents.filter(
-      ({ key, child }) => key !== causes.at(-1)?.reference.key && addsKey(change, child),
-    );
-    const violated: Reference[] = [];
-    for (const reference of gaining) if (!(await this.hasParent(reference, change))) violated.push(reference);
-    const conflict = await (violated.length === 0
-      ? this.rows.tryToWrite(table, change)
-      : this.rows.findConflict(table, change));
-    if (conflict !== undefined || violated.length > 0) return this.firstFailure(change, { losing, violated, conflict });
-    for (const reference of gaining) this.guardParent(reference, change.next!.row);
-    for (const reference of losing) await this.applyAction({ reference, change }, causes);
+
+    const references = this.referencesOf(table);
+    if (isEmpty(references)) return this.rows.tryToWrite(table, change);
+    const { toParents, fromChildren } = affectedReferences(references, change, causes.at(-1));
+    for (const reference of fromChildren) checkOwnReference(reference, change);
+
+    const withoutParent: Reference[] = [];
+    for (const reference of toParents) {
+      if (!(await this.hasParent(reference, change))) withoutParent.push(reference);
+    }
+    if (withoutParent.length > 0) {
+      // The row must not be written. But it may also be a duplicate, and InnoDB may report that first.
+      const conflict = await this.rows.findConflict(table, change);
+      return this.firstFailure(change, { fromChildren, withoutParent, conflict });
+    }
+
+    const conflict = await this.rows.tryToWrite(table, change);
+    if (conflict !== undefined) return this.firstFailure(change, { fromChildren, withoutParent, conflict });
+
+    // The row is written. Keep its new parents from being removed, and update the children of its old key.
+    for (const reference of toParents) this.guardParent(reference, change.next!.row);
+    for (const reference of fromChildren) await this.applyAction({ reference, change }, causes);
     return undefined;
   }
 
-  /** A change can fail for several reasons. InnoDB goes index by index, and checks references before duplicates. */
-  private async firstFailure(
-    change: RowChange,
-    found: { losing: readonly Reference[]; violated: readonly Reference[]; conflict: RowConflict | undefined },
-  ): Promise<RowConflict> {
-    const { losing, violated, conflict } = found;
-    const isEarlier = (columns: TableColumns): boolean => {
-      const index = indexFor(columns);
-      return conflict === undefined || index === undefined || index.id === conflict.index?.id;
-    };
-    for (const reference of losing) {
-      if (!restricts(reference, change) || !isEarlier(reference.parent!)) continue;
-      if ((await this.childrenOf({ reference, change })).length > 0) throw isReferenced(reference);
+  /**
+   * A change can fail for several reasons. InnoDB goes index by index, and checks references before duplicates.
+   * @returns the conflict, if it comes first
+   * @throws SqlError if a violated foreign key comes first
+   */
+  private async firstFailure(change: RowChange, obstacles: Obstacles): Promise<RowConflict> {
+    const { fromChildren, withoutParent, conflict } = obstacles;
+    for (const reference of fromChildren) {
+      if (!restricts(reference, change) || !isCheckedBefore(reference.parent!, conflict)) continue;
+      const children = await this.childrenOf({ reference, change });
+      if (children.length > 0) throw isReferenced(reference);
     }
-    const first = violated.find(({ child }) => isEarlier(child));
-    if (first !== undefined) throw missingParent(first);
+
+    const violated = withoutParent.find(({ child }) => isCheckedBefore(child, conflict));
+    if (violated !== undefined) throw missingParent(violated);
     return conflict!;
   }
 
@@ -220,4 +235,25 @@ export class ForeignKeyWriter {
       );
     }
   }
+}
+
+function isEmpty({ toParents, fromChildren }: References): boolean {
+  return toParents.length === 0 && fromChildren.length === 0;
+}
+
+/**
+ * The foreign keys through which the changed row needs a new parent, and those through which it may leave children.
+ * @param cause the change of a parent that has cascaded to this row. That parent is known to exist
+ */
+function affectedReferences(all: References, change: RowChange, cause: ParentChange | undefined): References {
+  return {
+    toParents: all.toParents.filter(({ key, child }) => key !== cause?.reference.key && addsKey(change, child)),
+    fromChildren: all.fromChildren.filter(({ parent }) => removesKey(change, parent!)),
+  };
+}
+
+/** Whether a violated foreign key on these columns is reported instead of the conflict. */
+function isCheckedBefore(columns: TableColumns, conflict: RowConflict | undefined): boolean {
+  const index = indexFor(columns);
+  return conflict === undefined || index === undefined || index.id === conflict.index?.id;
 }
