@@ -3,7 +3,6 @@ import { type CoursePart, courseParts } from '#grader/catalogue/course-part';
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { anchorOfName, slug } from '#grader/next/slug';
-import type { TimedFault } from '#harness/simulation/faults/kinds';
 
 import { FAULTS, type TestOptions, type World } from './api';
 import {
@@ -23,17 +22,6 @@ const DEFAULT_SEEDS = 20;
 
 /** The maximum length of an id that is made from a title. */
 const ID_MAX = 60;
-
-/** The kinds of faults that `typekv/lab` does not offer. */
-type InternalKind = 'clog' | 'disk error' | 'ghosts' | 'hold' | 'slow store';
-
-/**
- * `FAULTS` is written out, because the public types cannot import the simulator. This type does not compile while a
- * kind is neither there nor in `InternalKind`.
- */
-export type UnlistedKind = None<Exclude<TimedFault['kind'], (typeof FAULTS)[number] | InternalKind>>;
-
-type None<Kind extends never> = Kind;
 
 export interface DeclaredTest {
   readonly test: SimulatedTest;

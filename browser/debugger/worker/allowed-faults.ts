@@ -3,49 +3,25 @@ import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Scenario } from '#harness/scenario/scenario';
 import type { Decision } from '#harness/simulation/decisions/decision';
-import type { FaultKind, TimedFault } from '#harness/simulation/faults/kinds';
+import type { Disturbance } from '#harness/simulation/faults/fault-definition';
+import { survives } from '#harness/simulation/faults/kinds';
 
 export type DebuggedTest = Scenario & Partial<Pick<SimulatedTest, 'origin' | 'usesLabApi' | 'method'>>;
 
+interface UserFault {
+  readonly name: Disturbance;
+  readonly decisions: readonly Decision['do'][];
+}
+
 /** The faults that the user can inject, and the decisions that do so. */
-const FAULTS = [
+const FAULTS: readonly UserFault[] = [
   { name: 'lost messages', decisions: ['drop'] },
   { name: 'duplicates', decisions: ['duplicate'] },
   { name: 'delays', decisions: ['delay'] },
   { name: 'crashes', decisions: ['crash', 'restart'] },
   { name: 'pauses', decisions: ['pause', 'resume'] },
   { name: 'cut links', decisions: ['isolate', 'rejoin', 'cut', 'connect'] },
-] as const;
-
-interface UserFault {
-  readonly name: (typeof FAULTS)[number]['name'];
-  readonly decisions: readonly Decision['do'][];
-}
-
-type Names = readonly UserFault['name'][];
-
-/**
- * A test that has a kind of fault also survives these faults of the user. The type demands a row for each new kind.
- * Other kinds allow nothing. For example, a test expects a `power failure` only in the stages that it has chosen.
- */
-const SURVIVED: Record<TimedFault['kind'], Names> & Partial<Record<FaultKind, Names>> = {
-  clock: [],
-  clog: ['delays'],
-  crash: ['crashes'],
-  'crash after send': [],
-  cut: ['lost messages', 'cut links'],
-  delay: ['delays'],
-  'disk error': [],
-  duplication: ['duplicates'],
-  ghosts: [],
-  hold: [],
-  loss: ['lost messages'],
-  partition: ['lost messages', 'cut links'],
-  pause: ['pauses'],
-  reordering: ['delays'],
-  'slow disk': [],
-  'slow store': ['delays'],
-};
+];
 
 export interface Allowed {
   readonly decisions: ReadonlySet<Decision['do']>;
@@ -74,13 +50,8 @@ export function allowedIn(test: DebuggedTest, { hasHealed }: Pick<ScenarioContex
 /** Whether one of the decisions is a fault that the test does not declare. */
 export function hasUndeclaredFault(test: DebuggedTest, decisions: readonly Decision[]): boolean {
   const declared = declaredFaults(test);
-  const undeclared: readonly UserFault[] = FAULTS.filter((fault) => !declared.includes(fault));
+  const undeclared = FAULTS.filter((fault) => !declared.includes(fault));
   return undeclared.some((fault) => decisions.some((one) => fault.decisions.includes(one.do)));
-}
-
-/** Whether a test with these kinds of faults also survives this fault of the user. */
-export function survives(kinds: readonly FaultKind[], fault: UserFault['name']): boolean {
-  return kinds.some((kind) => SURVIVED[kind]?.includes(fault) === true);
 }
 
 function declaredFaults({ faults }: DebuggedTest): readonly UserFault[] {

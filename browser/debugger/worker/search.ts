@@ -3,10 +3,10 @@ import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
 import { actorName } from '#harness/simulation/address';
 import { type DecidedEvents, actorOf } from '#harness/simulation/decisions/decided-events';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
-import type { FaultKind } from '#harness/simulation/faults/kinds';
+import { type FaultKind, survives } from '#harness/simulation/faults/kinds';
 import type { RunVariation, ScenarioContext } from '#harness/scenario/context';
 
-import { type DebuggedTest, allowedIn, survives } from './allowed-faults';
+import { type DebuggedTest, allowedIn } from './allowed-faults';
 import type { SteppedRunOptions } from './stepped-run';
 
 /**

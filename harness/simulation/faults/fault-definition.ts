@@ -9,6 +9,9 @@ export interface FaultData {
   readonly kind: string;
 }
 
+/** What a user of the debugger can do to a run, at any moment. */
+export type Disturbance = 'lost messages' | 'duplicates' | 'delays' | 'crashes' | 'pauses' | 'cut links';
+
 /** The interface through which a fault acts on the simulation. */
 export interface FaultEnvironment {
   readonly network: SimulatedNetwork;
@@ -41,6 +44,10 @@ export interface FaultDefinition<Fault extends FaultData> {
   readonly kind: Fault['kind'];
   /** The display name of the kind. Default: `kind`. */
   readonly name?: string;
+  /** A test that has this kind of fault also survives these disturbances, so the debugger allows them. */
+  readonly implies: readonly Disturbance[];
+  /** Whether `typekv/lab` offers this kind to authors of labs. If so, `FAULTS` in `grader/lab/api.ts` lists it. */
+  readonly isInLabApi: boolean;
   /** Set only for a tactic (see `tactics/`): the maximum number of faults of this kind in a run. */
   readonly tacticsMax?: number;
   /** For any other kind: the maximum number of its faults in a run. Default: 3. */

@@ -1,4 +1,4 @@
-import type { FaultDefinition, FaultDescription } from '#harness/simulation/faults/fault-definition';
+import type { Disturbance, FaultDefinition, FaultDescription } from '#harness/simulation/faults/fault-definition';
 import { clock } from '#harness/simulation/faults/kinds/clock';
 import { stall } from '#harness/simulation/faults/kinds/clog';
 import { crash } from '#harness/simulation/faults/kinds/crash';
@@ -107,4 +107,12 @@ export function isFaultKind(kind: unknown): kind is FaultKind {
 /** Whether faults of this kind react to observations. They do nothing in a scenario that reports none. */
 export function isTactic(kind: FaultKind): boolean {
   return BY_KIND.get(kind)?.tacticsMax !== undefined;
+}
+
+/**
+ * Whether a test with these kinds of faults also survives the disturbance. A kind that a scenario starts itself implies
+ * nothing. For example, a test expects a `power failure` only in the stages that it has chosen.
+ */
+export function survives(kinds: readonly FaultKind[], disturbance: Disturbance): boolean {
+  return kinds.some((kind) => BY_KIND.get(kind)?.implies.includes(disturbance) === true);
 }

@@ -12,6 +12,8 @@ export interface ClockFault {
 
 export const clock: FaultDefinition<ClockFault> = {
   kind: 'clock',
+  implies: [],
+  isInLabApi: true,
   ...ON_STORE,
   draw: (draw) => ({
     kind: 'clock',

@@ -10,6 +10,8 @@ export interface StallFault extends Window, Direction {
 export const stall: FaultDefinition<StallFault> = {
   kind: 'clog',
   name: 'stall',
+  implies: ['delays'],
+  isInLabApi: false,
   ...ON_LINK,
   draw: (draw) => ({ kind: 'clog', ...draw.direction(), ...draw.window() }),
   describe: (fault) => `stall: messages ${describeDirection(fault)} are held back`,

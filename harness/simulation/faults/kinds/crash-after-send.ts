@@ -24,6 +24,8 @@ const DOWN_MS = 1;
 
 export const crashAfterSend: FaultDefinition<CrashAfterSendFault> = {
   kind: 'crash after send',
+  implies: [],
+  isInLabApi: true,
   isCompound: true,
   draw: (draw) => ({
     kind: 'crash after send',

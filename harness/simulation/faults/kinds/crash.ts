@@ -17,6 +17,8 @@ export interface CrashFault {
 
 export const crash: FaultDefinition<CrashFault> = {
   kind: 'crash',
+  implies: ['crashes'],
+  isInLabApi: true,
   ...ON_STORE,
   draw: (draw) => ({
     kind: 'crash',

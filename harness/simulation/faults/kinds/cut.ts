@@ -10,6 +10,8 @@ export interface AsymmetricPartitionFault extends Window, Direction {
 export const asymmetricPartition: FaultDefinition<AsymmetricPartitionFault> = {
   kind: 'cut',
   name: 'asymmetric partition',
+  implies: ['lost messages', 'cut links'],
+  isInLabApi: true,
   ...ON_LINK,
   draw: (draw) => ({ kind: 'cut', ...draw.direction(), ...draw.window() }),
   describe: (fault) => `asymmetric partition: every message is lost ${describeDirection(fault)}`,

@@ -10,6 +10,8 @@ export interface DelayFault extends Window, Direction {
 
 export const delay: FaultDefinition<DelayFault> = {
   kind: 'delay',
+  implies: ['delays'],
+  isInLabApi: true,
   ...ON_LINK,
   draw: (draw) => ({ kind: 'delay', ...draw.direction(), ...draw.window(), extraMs: draw.lateness(1, 100) }),
   describe: (fault) => `every message ${fault.extraMs} ms late ${describeDirection(fault)}`,

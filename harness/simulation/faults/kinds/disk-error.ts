@@ -15,6 +15,8 @@ export interface DiskErrorFault {
 
 export const diskError: FaultDefinition<DiskErrorFault> = {
   kind: 'disk error',
+  implies: [],
+  isInLabApi: false,
   ...ON_STORE,
   draw: (draw) => ({ kind: 'disk error', store: draw.store(), atMs: draw.atMs(), downMs: draw.downMs() }),
   describe: ({ store }) => `the next write of ${actorName(store)} fails`,

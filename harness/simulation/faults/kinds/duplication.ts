@@ -15,6 +15,8 @@ export interface DuplicationFault extends Window, Direction {
 
 export const duplication: FaultDefinition<DuplicationFault> = {
   kind: 'duplication',
+  implies: ['duplicates'],
+  isInLabApi: true,
   ...ON_LINK,
   draw: (draw) => ({ kind: 'duplication', ...draw.direction(), ...draw.window(), perMille: draw.amount(10, 400) }),
   describe: (fault) =>

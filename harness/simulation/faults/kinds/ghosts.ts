@@ -19,6 +19,8 @@ export interface GhostsFault extends Window, Direction {
 
 export const ghosts: FaultDefinition<GhostsFault> = {
   kind: 'ghosts',
+  implies: [],
+  isInLabApi: false,
   ...ON_LINK,
   isCompound: true,
   draw(draw) {

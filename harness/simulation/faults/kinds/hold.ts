@@ -22,6 +22,8 @@ const DURATION_FACTOR_MAX = 3;
 export const hold: FaultDefinition<HoldFault> = {
   kind: 'hold',
   name: 'held wait',
+  implies: [],
+  isInLabApi: false,
   ...DURING_WINDOW,
   ...ON_STORE,
   countMax: 12,

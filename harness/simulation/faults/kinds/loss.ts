@@ -12,6 +12,8 @@ export interface LossFault extends Window, Direction {
 
 export const loss: FaultDefinition<LossFault> = {
   kind: 'loss',
+  implies: ['lost messages'],
+  isInLabApi: true,
   ...ON_LINK,
   draw: (draw) => ({ kind: 'loss', ...draw.direction(), ...draw.window(), perMille: draw.amount(10, 400) }),
   describe(fault) {

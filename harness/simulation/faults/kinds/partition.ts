@@ -15,6 +15,8 @@ export interface PartitionFault extends Window {
 
 export const partition: FaultDefinition<PartitionFault> = {
   kind: 'partition',
+  implies: ['lost messages', 'cut links'],
+  isInLabApi: true,
   ...DURING_WINDOW,
   draw: (draw) => ({ kind: 'partition', side: draw.side(), ...draw.window() }),
   describe: ({ side, from, border }) =>

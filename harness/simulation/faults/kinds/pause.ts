@@ -18,6 +18,8 @@ export interface PauseFault extends Window {
 
 export const pause: FaultDefinition<PauseFault> = {
   kind: 'pause',
+  implies: ['pauses'],
+  isInLabApi: true,
   ...DURING_WINDOW,
   ...ON_STORE,
   draw: (draw) => ({ kind: 'pause', store: draw.store(), ...draw.window() }),

@@ -14,6 +14,8 @@ export interface ReorderingFault extends Window, Direction {
 
 export const reordering: FaultDefinition<ReorderingFault> = {
   kind: 'reordering',
+  implies: ['delays'],
+  isInLabApi: true,
   ...ON_LINK,
   draw: (draw) => ({
     kind: 'reordering',

@@ -12,6 +12,8 @@ export interface SlowDiskFault extends Window {
 
 export const slowDisk: FaultDefinition<SlowDiskFault> = {
   kind: 'slow disk',
+  implies: [],
+  isInLabApi: true,
   ...DURING_WINDOW,
   ...ON_STORE,
   draw: (draw) => ({ kind: 'slow disk', store: draw.store(), ...draw.window(), factor: draw.amount(2, 20) }),

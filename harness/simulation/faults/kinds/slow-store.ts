@@ -12,6 +12,8 @@ export interface SlowStoreFault extends Window {
 
 export const slowStore: FaultDefinition<SlowStoreFault> = {
   kind: 'slow store',
+  implies: ['delays'],
+  isInLabApi: false,
   ...DURING_WINDOW,
   ...ON_STORE,
   draw: (draw) => ({ kind: 'slow store', store: draw.store(), ...draw.window(), extraMs: draw.lateness(1, 50) }),

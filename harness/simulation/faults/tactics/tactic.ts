@@ -37,6 +37,8 @@ export function tactic<Fault extends TacticData>(definition: Tactic<Fault>): Tac
     describe,
     tacticsMax: countMax,
     isCompound: true,
+    implies: [],
+    isInLabApi: false,
     time: ({ atMs }) => ({ fromMs: atMs, toMs: atMs }),
     addresses: () => [],
     schedule(fault, { tactics, network }: TacticEnvironment) {
