@@ -10,7 +10,7 @@ import type { BrokenClause } from '#harness/report/story/clue';
 /** What a report knows about a failure in addition to the test's result. */
 export type Explanation = Pick<
   FailureFacts,
-  'headline' | 'story' | 'clues' | 'earlier' | 'hint' | 'debug' | 'settings' | 'isShrunk' | 'isScripted'
+  'headline' | 'story' | 'clues' | 'earlier' | 'hint' | 'debug' | 'settings' | 'threshold' | 'isShrunk' | 'isScripted'
 > &
   Partial<Pick<FailureReport, 'replay'>>;
 

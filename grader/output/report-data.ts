@@ -70,6 +70,7 @@ export function reportData(
     axis: isScripted || anomaly !== undefined ? 'step' : 'time',
     leftOut,
     settings: changedSettings(test, explained.variation.settings),
+    threshold: explained.threshold,
     // Faults and the history exist only for simulated stores, not in a scripted test.
     faults: isScripted ? [] : faults.map((fault) => reportFault(fault, names)),
     decidedFaults: explained.decidedFaults,

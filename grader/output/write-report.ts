@@ -44,8 +44,20 @@ export function writeReport(source: ReportSource): boolean {
 }
 
 export function explanationOf({ report }: Pick<ReportSource, 'report'>): Explanation {
-  const { headline, story, clues, earlier, hint, replay, debug, settings, isShrunk, isScripted } = report;
-  return visibleTexts({ headline, story, clues, earlier, hint, replay, debug, settings, isShrunk, isScripted });
+  const { headline, story, clues, earlier, hint, replay, debug, settings, threshold, isShrunk, isScripted } = report;
+  return visibleTexts({
+    headline,
+    story,
+    clues,
+    earlier,
+    hint,
+    replay,
+    debug,
+    settings,
+    threshold,
+    isShrunk,
+    isScripted,
+  });
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Clue } from '#harness/report/story/clue';
 import type { Story } from '#harness/report/story/story';
+import type { SizeThreshold } from '#harness/scenario/inputs';
 import type { ChangedSetting } from '#harness/scenario/settings';
 import type { AnyKind, KindData } from '#harness/trace/vocabulary';
 import type { Anomaly } from '#harness/verdict/anomaly';
@@ -65,6 +66,8 @@ export interface FailureReport extends Pick<Diagnosis, 'cause' | 'stack'> {
   readonly actors: readonly string[];
   /** The settings that shrinking could not set back to their defaults. Default: none. */
   readonly settings?: readonly ChangedSetting[];
+  /** Set if the run passes with a smaller input. */
+  readonly threshold?: SizeThreshold | undefined;
   readonly faults: readonly ReportFault[];
   /** The faults that a user has decided in the debugger, in their order. Default: none. */
   readonly decidedFaults?: readonly string[] | undefined;

@@ -11,6 +11,13 @@ export interface InputValues {
   readonly steps?: Readonly<Record<string, Steps>>;
 }
 
+/** Two values of one size, with which a run passes and fails. */
+export interface SizeThreshold {
+  readonly name: string;
+  readonly passesWith: number;
+  readonly failsWith: number;
+}
+
 /** A stream of random choices that all steps of a sequence share. */
 export interface ChoiceStream {
   /** The number of choices that were drawn so far. */
@@ -27,7 +34,11 @@ export class Inputs {
 
   constructor(private readonly planned: InputValues) {}
 
-  /** The size of an input, such as a number of keys: `usual`, or in a shrunk run any number from 1 to `usual`. */
+  /**
+   * The size of an input: `usual`, or in a shrunk run any number from 1 to `usual`.
+   *
+   * @param name a plural noun, such as `keys`. A failure may show it
+   */
   size(name: string, usual: number): number {
     const size = Math.min(usual, this.planned.sizes?.[name] ?? usual);
     this.usedSizes.set(name, size);

@@ -23,6 +23,11 @@ export interface Setting<Value extends SettingValue = SettingValue> {
   readonly values: readonly Value[];
   /** Whether all rounds begin alike, so that any `values.length` draws in a row have each value. Default: false. */
   readonly isCyclic?: boolean;
+  /**
+   * Whether the setting is an amount of work, and `values` has only the largest one. Then one of the test's seeds has
+   * that value, and the others draw smaller ones on a logarithmic scale. Default: false.
+   */
+  readonly isLogarithmic?: boolean;
 }
 
 /** The settings of a run that differ from their defaults, by name. */
@@ -31,6 +36,8 @@ export type SettingValues = Readonly<Record<string, SettingValue>>;
 interface WithSettings {
   readonly id: string;
   readonly settings?: readonly Setting[];
+  /** The number of consecutive seeds that a grade runs. Default: `DEFAULTS_PERIOD`. */
+  readonly seeds?: number;
 }
 
 /** One seed in this many, beginning with seed 1, has the defaults of all settings. */
@@ -40,20 +47,39 @@ const DEFAULTS_PERIOD = 3;
  * The settings of a seed. Consecutive seeds take turns through the values of a setting, so that a test with few seeds
  * misses none by chance. Each round begins at a random value, so the settings meet in all combinations.
  */
-export function drawSettings({ id, settings = [] }: WithSettings, seed: number): SettingValues {
+export function drawSettings(scenario: WithSettings, seed: number): SettingValues {
   if (seed % DEFAULTS_PERIOD === 1) return {};
   const turn = seed - Math.ceil(seed / DEFAULTS_PERIOD) - 1;
   const drawn: Record<string, SettingValue> = {};
-  for (const setting of settings) {
-    const { name, values } = setting;
-    const round = Math.floor(turn / values.length);
-    const first = setting.isCyclic
-      ? 0
-      : new SeededChoices(round, id).choose(purpose(`setting: ${name}`), 0, 0, values.length);
-    const value = values[(first + turn - round * values.length) % values.length]!;
-    if (value !== setting.default) drawn[name] = value;
+  for (const setting of scenario.settings ?? []) {
+    const value = setting.isLogarithmic ? drawAmount(scenario, setting, turn) : drawValue(scenario, setting, turn);
+    if (value !== setting.default) drawn[setting.name] = value;
   }
   return drawn;
+}
+
+/** @param turn counts the seeds that do not have the defaults */
+function drawValue({ id }: WithSettings, { name, values, isCyclic }: Setting, turn: number): SettingValue {
+  const round = Math.floor(turn / values.length);
+  const first = isCyclic ? 0 : new SeededChoices(round, id).choose(purpose(`setting: ${name}`), 0, 0, values.length);
+  return values[(first + turn - round * values.length) % values.length]!;
+}
+
+/**
+ * A grade has the largest amount, whatever its first seed is. Its other seeds together have less than a quarter of that
+ * amount, so that their number and their luck change its time little.
+ */
+function drawAmount({ id, seeds = DEFAULTS_PERIOD }: WithSettings, { name, values }: Setting, turn: number): number {
+  const largest = values[0] as number;
+  const turnsPerGrade = Math.max(1, seeds - Math.ceil(seeds / DEFAULTS_PERIOD));
+  // A small amount comes first, because it finds most bugs sooner.
+  if ((turn - 1) % turnsPerGrade === 0) return largest;
+  const choices = new SeededChoices(turn + 1, id);
+  const choose = (step: number, count: number): number => choices.choose(purpose(`setting: ${name}`), step, 0, count);
+  const limit = Math.max(1, Math.floor(largest / (4 * (turnsPerGrade - 1))));
+  // Draws the number of binary digits, and then the digits. Unlike `Math.exp`, this is the same on every machine.
+  const lowest = 1 << choose(0, limit.toString(2).length);
+  return Math.min(limit, lowest + choose(1, lowest));
 }
 
 /** A setting that differs from its default in a run. */

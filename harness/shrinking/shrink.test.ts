@@ -184,7 +184,7 @@ test('a size becomes small, but not so small that the failure moves to a later l
     },
   };
   const { run, variation } = await shrunkOf(scenario, 100_000);
-  expect([run.failure?.message, variation.sizes]).toEqual(['keys', { passes: 1, keys: 4 }]);
+  expect([run.failure?.message, variation.sizes]).toEqual(['keys', { passes: 1, keys: 3 }]);
 });
 
 test('only the steps that the failure needs are left, and they draw the same choices as before', async () => {

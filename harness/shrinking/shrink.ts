@@ -1,6 +1,7 @@
 import type { CodeSource } from '#harness/simulation/code-source';
 import type { RunVariation, Timetable } from '#harness/scenario/context';
-import type { InputValues } from '#harness/scenario/inputs';
+import type { InputValues, SizeThreshold } from '#harness/scenario/inputs';
+import { PADDING } from '#harness/scenario/padding';
 import { type RunOptions, type RunResult, maxEventsOf, runScenario } from '#harness/scenario/run-scenario';
 import type { Scenario } from '#harness/scenario/scenario';
 import { type Fault, isTactic } from '#harness/simulation/faults/kinds';
@@ -38,6 +39,8 @@ export interface Shrunk {
   readonly run: RunResult;
   /** The size of the shrunk run; see `countEvents`. */
   readonly events: number;
+  /** Set if the shrunk run has a large input, and passes with a smaller one. */
+  readonly threshold?: SizeThreshold | undefined;
   readonly runsTried: number;
   /** The part of the budget that was used. */
   readonly eventsTried: number;
@@ -83,8 +86,8 @@ const SEEDS_PER_CANDIDATE = 2;
  */
 const PIECES_OF_FIRST_PASS = 8;
 
-/** The values that are tried for a size that the scenario declares. A larger input is too long to read anyway. */
-const SMALL_SIZES = [1, 2, 4, 8, 32] as const;
+/** Up to this size, an input is simply what the case needs. A report mentions only a larger one. */
+const SMALL_SIZE_MAX = 8;
 
 /** The part of the budget that may be spent on a scenario's inputs: at most 100 runs. */
 const INPUTS_EVENTS_MAX = 20_000;
@@ -107,8 +110,9 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   const search = new Search(options);
   if (isTooLong(options)) return search.result();
   await search.leaveOutParts();
-  await search.resetSettings();
+  // A run with large inputs is expensive, so the sizes come before all other reductions.
   await search.reduceSizes();
+  await search.resetSettings();
   await search.findSmall();
   await search.isolateTactic();
   for (let round = 0; round < MAX_ROUNDS; round++) {
@@ -164,6 +168,8 @@ class Search {
   private runs = 0;
   private spent = 0;
   private spentOnInputs = 0;
+  /** For each size, the largest value that was tried and did not reproduce the failure. */
+  private readonly tooSmall = new Map<string, number>();
 
   constructor(private readonly options: ShrinkOptions) {
     this.best = options.run;
@@ -191,12 +197,48 @@ class Search {
     await minimize(Object.entries(this.best.settings), (kept) => this.tries({ settings: Object.fromEntries(kept) }));
   }
 
-  /** Gives each size that the scenario declares the first of `SMALL_SIZES` with which the run still fails. */
+  /** Gives each size that the scenario declares the smallest value with which the run still fails. */
   async reduceSizes(): Promise<void> {
-    for (const [name, usual] of Object.entries(this.best.inputs.sizes)) {
-      for (const size of SMALL_SIZES.filter((small) => small < usual))
-        if (await this.tryInputs({ sizes: { ...this.variation.sizes, [name]: size } })) break;
+    // Otherwise each candidate that passes the first part would run all later ones.
+    const part = this.best.part === 1 ? 1 : this.variation.part;
+    for (const name of Object.keys(this.best.inputs.sizes)) await this.reduceSize(name, part);
+    const { settings, inputs } = this.best;
+    const largest = Math.max(1, ...Object.values(inputs.sizes));
+    if (Number(settings[PADDING.name] ?? 0) <= largest || this.best === this.options.run) return;
+    // A report shows the setting. No input has more padding than this, so the run stays the same.
+    this.variation = { ...this.variation, settings: { ...settings, [PADDING.name]: largest } };
+    this.best = { ...this.best, settings: this.variation.settings! };
+  }
+
+  /** Doubles the size until the run fails, and then bisects. So no candidate is much larger than the result. */
+  private async reduceSize(name: string, part: number | undefined): Promise<void> {
+    let tooSmall = 0;
+    while (this.hasBudgetForInputs()) {
+      const failing = this.best.inputs.sizes[name] ?? 0;
+      if (tooSmall + 1 >= failing) return;
+      const size = Math.min(Math.max(1, 2 * tooSmall), Math.floor((tooSmall + failing) / 2));
+      if (await this.tryInputs({ ...(part && { part }), sizes: { ...this.variation.sizes, [name]: size } })) continue;
+      tooSmall = size;
+      this.tooSmall.set(name, size);
     }
+  }
+
+  /**
+   * Looks for a large input of the best run with which a smaller run passes. It takes a run of its own, because later
+   * reductions may have moved the threshold, and a candidate may have been stopped or have failed in another way.
+   */
+  private async findThreshold(): Promise<SizeThreshold | undefined> {
+    const { seed, part, inputs } = this.best;
+    for (const [name, failsWith] of Object.entries(inputs.sizes)) {
+      // The run of a replay file is shrunk already.
+      const passesWith = this.options.variation?.sizes?.[name] === undefined ? this.tooSmall.get(name) : failsWith - 1;
+      if (passesWith === undefined || passesWith < SMALL_SIZE_MAX || passesWith >= failsWith) continue;
+      const sizes = { ...this.variation.sizes, [name]: passesWith };
+      const variation = { ...this.variation, ...(part > 0 && { part }), sizes };
+      const { failure } = await this.run(seed, variation, { keepEvents: false, maxEvents: Infinity });
+      if (failure === undefined) return { name, passesWith, failsWith };
+    }
+    return undefined;
   }
 
   /**
@@ -296,8 +338,12 @@ class Search {
     await this.tries({ faults: faults.map((fault) => (waits(fault) ? { ...fault, afterCalls: 0 } : fault)) }, 1);
   }
 
-  private async tryInputs(change: InputValues): Promise<boolean> {
-    if (this.spentOnInputs >= INPUTS_EVENTS_MAX) return false;
+  private hasBudgetForInputs(): boolean {
+    return this.spentOnInputs < INPUTS_EVENTS_MAX && this.eventsLeft() > 0;
+  }
+
+  private async tryInputs(change: InputValues & Pick<RunVariation, 'part'>): Promise<boolean> {
+    if (!this.hasBudgetForInputs()) return false;
     const before = this.spent;
     const fails = await this.tries(change, 1);
     this.spentOnInputs += this.spent - before;
@@ -379,6 +425,7 @@ class Search {
   }
 
   async result(): Promise<Shrunk> {
+    const threshold = await this.findThreshold();
     const isShrunk = this.best !== this.options.run;
     const run = isShrunk
       ? await this.run(this.best.seed, this.variation, { keepEvents: true, maxEvents: Infinity })
@@ -388,6 +435,7 @@ class Search {
       variation: this.variation,
       run,
       events: countEvents(run),
+      threshold,
       runsTried: this.runs + 1,
       eventsTried: this.spent,
     };

@@ -20,7 +20,8 @@ export function settingsTable(part: string): string {
     const [defaults, values] = [named.map((setting) => setting.default), named.flatMap((setting) => setting.values)];
     const list = (all: readonly SettingValue[]): string =>
       cell([...new Set(all)].sort((left, right) => Number(left) - Number(right)).join(', '));
-    return [codeCell(name), cell(escapeMarkup(named[0]!.meaning)), list(defaults), list(values)];
+    const drawn = named[0]!.isLogarithmic ? cell(`1 to ${Math.max(...values.map(Number))}`) : list(values);
+    return [codeCell(name), cell(escapeMarkup(named[0]!.meaning)), list(defaults), drawn];
   });
   return htmlTable({ label: `Settings of ${part}`, columns: ['Setting', 'Meaning', 'Default', 'Drawn values'], rows });
 }

@@ -2,7 +2,16 @@ import type { FailureReport } from '#harness/report/report-data';
 import type { BrokenClause } from '#harness/report/story/clue';
 import type { Diagnosis } from '#harness/verdict/cause';
 
-type Optional = 'headline' | 'story' | 'clues' | 'earlier' | 'settings' | 'isShrunk' | 'isScripted' | 'help';
+type Optional =
+  | 'headline'
+  | 'story'
+  | 'clues'
+  | 'earlier'
+  | 'settings'
+  | 'threshold'
+  | 'isShrunk'
+  | 'isScripted'
+  | 'help';
 
 /** Everything that is known about a failure. A `FailureReport` has this shape. */
 export interface FailureFacts

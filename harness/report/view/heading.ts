@@ -1,6 +1,7 @@
 /** The title of a failure, and the notices below it. */
 import type { CauseKind, Diagnosis } from '#harness/verdict/cause';
 import { withDocsCommands } from '#harness/report/what-to-read';
+import { PADDING } from '#harness/scenario/padding';
 import { type CourseRule, describeCourseRule, isCourseRule } from '#harness/verdict/course-rules';
 
 import { type FailureFacts, brokenClause, isStub, isSymptomFirst } from './facts';
@@ -19,7 +20,7 @@ export function chooseHeading(facts: FailureFacts): Heading {
     isStub: isStub(facts),
     title: titleOfCause(facts) ?? facts.case ?? facts.headline ?? facts.title,
     isShrunk: facts.isShrunk === true,
-    notices: [...earlierTestNotice(facts), ...settingsNotice(facts), ...courseRuleNotices(facts)],
+    notices: [...earlierTestNotice(facts), ...settingsNotice(facts), ...sizeNotice(facts), ...courseRuleNotices(facts)],
   };
 }
 
@@ -54,8 +55,15 @@ function earlierTestNotice(facts: FailureFacts): string[] {
   ];
 }
 
-function settingsNotice({ settings = [] }: FailureFacts): string[] {
-  const named = settings.map(({ name, meaning, value, default: usual }) => {
+function sizeNotice({ threshold }: FailureFacts): string[] {
+  if (threshold === undefined) return [];
+  const { name, passesWith, failsWith } = threshold;
+  return [`The size matters: this case passes with ${passesWith} ${name}, and fails with ${failsWith}.`];
+}
+
+function settingsNotice({ settings = [], threshold }: FailureFacts): string[] {
+  const shown = settings.filter(({ name }) => threshold === undefined || name !== PADDING.name);
+  const named = shown.map(({ name, meaning, value, default: usual }) => {
     const change = typeof value === 'boolean' ? value : `${value} instead of ${usual}`;
     return `${name} (${meaning}) is ${change}`;
   });

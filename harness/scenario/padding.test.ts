@@ -1,0 +1,89 @@
+import { type ShrinkOptions, shrink } from '#harness/shrinking/shrink';
+import { violation } from '#harness/verdict/verdict';
+
+import { PADDING, PADDING_MAX, above, among, padding } from './padding';
+import { runScenario } from './run-scenario';
+import type { Scenario } from './scenario';
+import { drawSettings } from './settings';
+
+const code = { instance: () => ({ load: () => undefined as never }) };
+
+const amounts = (seeds: number, firstSeed: number, count = seeds) =>
+  Array.from({ length: count }, (_, i) =>
+    Number(drawSettings({ id: 'padded', settings: [PADDING], seeds }, firstSeed + i)['padding'] ?? 0),
+  );
+
+test('every grade has the largest amount, and less than a quarter of it in its other seeds', () => {
+  for (const seeds of [2, 3, 4, 5, 12, 80])
+    for (const firstSeed of [0, 1, 2, 3, 4, 5, 6, 500_000]) {
+      const drawn = amounts(seeds, firstSeed);
+      expect(Math.max(...drawn)).toBe(PADDING_MAX);
+      const others = drawn.filter((amount) => amount < PADDING_MAX);
+      expect(others.reduce((sum, amount) => sum + amount, 0)).toBeLessThanOrEqual(PADDING_MAX / 4);
+    }
+});
+
+test('the default seeds begin without padding, and have the largest amount once', () => {
+  for (const seeds of [2, 3, 4, 5, 12, 80]) {
+    const drawn = amounts(seeds, 1);
+    expect([drawn[0], drawn.filter((amount) => amount === PADDING_MAX).length]).toEqual([0, 1]);
+  }
+});
+
+test('amounts of each number of digits are about equally likely', () => {
+  const drawn = amounts(3, 1, 3_000).filter((amount) => amount > 0 && amount < PADDING_MAX);
+  for (const digits of [1, 2, 3, 4])
+    expect(drawn.filter((amount) => String(amount).length === digits).length).toBeGreaterThan(180);
+});
+
+test('a test exceeds a real size, up to the limit of all tests', () => {
+  expect([1, 64, 10_000, 1e6].map(above)).toEqual([2, 71, 11_000, PADDING_MAX]);
+});
+
+test.each([
+  ['before', '123456abc'],
+  ['behind', 'abc123456'],
+  ['between', 'a123b456c'],
+  ['around', '1a23b4c56'],
+] as const)('padding %s the items keeps the order of both lists', (place, expected) => {
+  expect(among([...'abc'], [...'123456'], place).join('')).toBe(expected);
+});
+
+/** Its first case fails with more than `limit` other keys. The second has another bug of the same property. */
+const failsAbove = (limit: number): Scenario => ({
+  id: 'fails above a limit',
+  faults: [],
+  settings: [PADDING],
+  async run(context) {
+    await context.part(() => {
+      if (padding(context, 'other keys') > limit) throw violation('never both', 'too many');
+    });
+    await context.part(() => {
+      if (padding(context, 'other locks') > 3) throw violation('never both', 'another mistake');
+    });
+  },
+});
+
+async function shrunkOf(scenario: Scenario, { maxEvents = 25_000, variation }: Partial<ShrinkOptions> = {}) {
+  const run = await runScenario(scenario, { seed: 3, code, keepEvents: false, variation });
+  return shrink({ scenario, code, run, maxEvents, variation });
+}
+
+test.each([16, 255, 5_000, 16_384])('shrinking finds that %d keys pass, and one more fails', async (limit) => {
+  const { threshold, variation } = await shrunkOf(failsAbove(limit));
+  const expected = { name: 'other keys', passesWith: limit, failsWith: limit + 1 };
+  expect([threshold, variation.settings]).toEqual([expected, { padding: limit + 1 }]);
+  const replayed = await shrunkOf(failsAbove(limit), { maxEvents: 0, variation });
+  expect(replayed.threshold).toEqual(expected);
+});
+
+test('if the budget ends early, the threshold has two sizes that were really tried', async () => {
+  const { threshold } = await shrunkOf(failsAbove(5_000), { maxEvents: 2_100 });
+  expect(threshold).toEqual({ name: 'other keys', passesWith: 512, failsWith: PADDING_MAX });
+});
+
+test('a failure that needs little or no padding has no threshold', async () => {
+  const [little, none] = [await shrunkOf(failsAbove(1)), await shrunkOf(failsAbove(-1))];
+  expect([little.threshold, little.variation.settings]).toEqual([undefined, { padding: 2 }]);
+  expect([none.threshold, none.variation.settings]).toEqual([undefined, {}]);
+});
