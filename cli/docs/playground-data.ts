@@ -38,6 +38,10 @@ export async function withPlaygroundData(
   help: HelpLevel,
 ): Promise<ReadonlyMap<string, string>> {
   const files = new Map([...programs, ...codeScripts(reference, stubs)]);
+  const { page, worker } = await loadPrograms();
+  // The script of the debugger's worker is also the grader. Wrap it in a function: the page needs its source text for
+  // the workers, and gets it from the function.
+  files.set(`${PLAYGROUND_FOLDER}/grader.js`, `globalThis.TYPEKV_GRADER = { program: function () {\n${worker}\n} };\n`);
   const extend = (name: string, variable: string, data: () => object): void => {
     const program = files.get(`${PLAYGROUND_FOLDER}/${name}`);
     if (program !== undefined)
@@ -49,7 +53,7 @@ export async function withPlaygroundData(
     compiler: withLicences(read(compiler), [compiler]),
     files: typeFiles(),
   }));
-  files.set(`${PLAYGROUND_FOLDER}/debugger.html`, renderDebugger({ run: undefined, ...(await loadPrograms()) }));
+  files.set(`${PLAYGROUND_FOLDER}/debugger.html`, renderDebugger({ run: undefined, page, worker }));
   return files;
 }
 

@@ -215,13 +215,13 @@ function download({ name, text }: NamedFile): void {
 
 /**
  * Starts the worker from its embedded source text, because a page that was opened from disk cannot load a worker from a
- * file.
+ * file. The same script also grades in the playground, so the worker's name tells it what to be.
  */
 function startWorker(): DebuggerThread {
   const address = URL.createObjectURL(
     new Blob([JSON.parse(byId(WORKER_ID).textContent ?? '') as string], { type: 'text/javascript' }),
   );
-  const worker = new Worker(address);
+  const worker = new Worker(address, { name: WORKER_ID });
   return {
     postMessage: (message) => worker.postMessage(message),
     listen(receive, fail) {

@@ -1,4 +1,4 @@
-/** The entry point of the debugger's worker, which runs the simulation and the student's code. */
+/** The debugger's worker, which runs the simulation and the student's code. */
 import { Course } from '#grader/catalogue/course';
 import { describeThrown } from '#harness/simulation/failure-from';
 import type { Answer, DebuggedRun, FromDebugger, Question, ToDebugger } from '#cli/debug/messages';
@@ -14,7 +14,6 @@ import { solutionFolder } from './solution-folder';
 import { stopLoops } from './stop-loops';
 
 const post = (message: FromDebugger): void => postMessage(message);
-const listen = addEventListener;
 
 const PROGRESS_MS = 250;
 
@@ -24,14 +23,18 @@ let latest = 0;
 let isStopped = false;
 let answered = Promise.resolve();
 
-prepareWorker();
-listen('message', ({ data }: MessageEvent<ToDebugger>) => {
-  isStopped = data.kind === 'stop';
-  if (data.kind === 'stop') return;
-  const { question, ...asked } = data;
-  latest = question;
-  answered = answered.then(() => answerOne(question, asked as Question));
-});
+/** Makes this thread the worker of a debugger. */
+export function startDebuggerWorker(): void {
+  const listen = addEventListener;
+  prepareWorker();
+  listen('message', ({ data }: MessageEvent<ToDebugger>) => {
+    isStopped = data.kind === 'stop';
+    if (data.kind === 'stop') return;
+    const { question, ...asked } = data;
+    latest = question;
+    answered = answered.then(() => answerOne(question, asked as Question));
+  });
+}
 
 async function answerOne(question: number, asked: Question): Promise<void> {
   if (question !== latest) return;

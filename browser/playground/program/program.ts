@@ -1,7 +1,8 @@
 /**
- * The grader of the playground, and the program of its workers. They share nearly all of their code, so they are one
- * script.
+ * The grader of the playground, and the program of its workers and of the debugger's worker. They share nearly all of
+ * their code, so they are one script.
  */
+import { WORKER_ID } from '#cli/debug/html/ids';
 import { precompiledFiles } from '#cli/debug/precompiled';
 import { describeDeath } from '#grader/run/explain/describe-death';
 import type { GradePool } from '#grader/run/make-pool';
@@ -9,6 +10,7 @@ import type { GradeTask, TaskResult } from '#grader/worker/task';
 import { SPIN_CPU_SECONDS, type StackFrame } from '#harness/workers/pool/protocol';
 import { WorkerPool } from '#harness/workers/pool/worker-pool';
 
+import { startDebuggerWorker } from '#browser/debugger/worker/worker';
 import { writeFiles } from '#browser/host/file-system';
 import { startWorker } from '#browser/worker/start-worker';
 
@@ -77,5 +79,7 @@ class Grader implements PlaygroundGrader {
   }
 }
 
-if (typeof document === 'undefined') startWorker();
-else globalThis.makePlaygroundGrader = (program, given, pages) => new Grader(program, given, pages);
+if (typeof document !== 'undefined')
+  globalThis.makePlaygroundGrader = (program, given, pages) => new Grader(program, given, pages);
+else if (self.name === WORKER_ID) startDebuggerWorker();
+else startWorker();

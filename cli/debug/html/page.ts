@@ -11,7 +11,7 @@ export interface DebuggerParts {
   readonly run: DebuggedRun | undefined;
   /** `browser/debugger/page/main.ts`, bundled. */
   readonly page: string;
-  /** `browser/debugger/worker/worker.ts`, bundled. */
+  /** `browser/playground/program/program.ts`, bundled. */
   readonly worker: string;
 }
 

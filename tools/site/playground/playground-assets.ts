@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { bundleAll } from '#browser/build/bundle';
-import { DEBUGGER_ENTRY_POINTS } from '#browser/build/debugger-programs';
+import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { PLAYGROUND_FOLDER as FOLDER } from '#cli/docs/playground-data';
 import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
 import { withLicences } from '#grader/output/licence-notices';
@@ -25,10 +24,10 @@ const FIGURES = {
 
 /**
  * The programs and styles of the playground, by their paths in the site. They are the same in every edition.
- * `withPlaygroundData` adds the code and the pages on which they work.
+ * `withPlaygroundData` adds the grader, the debugger, and the code and the pages on which they work.
  */
 export async function playgroundAssets(): Promise<ReadonlyMap<string, string>> {
-  const [[page, report, types, freePlay], [program]] = await Promise.all([
+  const [[page, report, types, freePlay]] = await Promise.all([
     cachedBundles(
       PROJECT_ROOT,
       SCRIPTS,
@@ -40,8 +39,8 @@ export async function playgroundAssets(): Promise<ReadonlyMap<string, string>> {
       ],
       FIGURES,
     ).then((bundles) => bundles.map(({ code, inputs }) => withLicences(code, inputs))),
-    // The playground needs the debugger, too. It has mostly the same files, so this build puts it into the cache.
-    bundleAll(['browser/playground/program/program.ts', ...DEBUGGER_ENTRY_POINTS]),
+    // `withPlaygroundData` needs these, so put them into the cache meanwhile.
+    debuggerPrograms(),
   ]);
   return new Map([
     [`${FOLDER}/style.css`, readFileSync(join(__dirname, 'style.css'), 'utf8') + STORY_STYLE],
@@ -51,8 +50,6 @@ export async function playgroundAssets(): Promise<ReadonlyMap<string, string>> {
     [`${FOLDER}/report.html`, REPORT_FRAME],
     [`${FOLDER}/report.css`, STYLE],
     [`${FOLDER}/report.js`, report!],
-    // Wrap the program in a function: the page needs its source text for the workers, and gets it from the function.
-    [`${FOLDER}/grader.js`, `globalThis.TYPEKV_GRADER = { program: function () {\n${program}\n} };\n`],
     [`${FOLDER}/types.js`, `globalThis.TYPEKV_TYPES = ${JSON.stringify({ program: types })};\n`],
   ]);
 }
