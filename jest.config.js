@@ -39,16 +39,18 @@ const inRoot = (path) => `${__dirname.replaceAll(sep, '/')}/${path}`.replaceAll(
 /** @param {string} ending */
 const endingWith = (ending) => [`**/*${ending}`, '!**/._*'];
 
+/** The sandbox cannot require an ES module, so jest compiles these packages to CommonJS. */
+const ES_MODULES = '@exodus/bytes|@noble/hashes|commander|fast-check';
+
 const shared = {
   rootDir: __dirname,
   transform: {
-    // The sandbox cannot require an ES module such as @exodus/bytes.
-    '\\.ts$|/@exodus/bytes/.*\\.js$': [
+    [`\\.ts$|/node_modules/(?:${ES_MODULES})/.*\\.js$`]: [
       '@swc/jest',
       { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } },
     ],
   },
-  transformIgnorePatterns: ['/node_modules/(?!\\.pnpm/|@exodus/bytes/)'],
+  transformIgnorePatterns: [`/node_modules/(?!\\.pnpm/|(?:${ES_MODULES})/)`],
   moduleFileExtensions: ['ts', 'js', 'json', 'node'],
   modulePathIgnorePatterns: ['.cache/', 'reports/', 'site/', 'dist/'].map(inRoot),
 };

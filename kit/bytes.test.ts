@@ -32,8 +32,8 @@ test('bytes are unsigned in the order, and a prefix comes first', () => {
   }
 });
 
-test('the order is the one of Buffer', () => {
-  fc.assert(
+test('the order is the one of Buffer', async () => {
+  await fc.assert(
     fc.property(anyBytes, anyBytes, (left, right) => {
       expect(Math.sign(compareBytes(left, right))).toBe(Buffer.compare(left, right));
       expect(equalBytes(left, right)).toBe(Buffer.compare(left, right) === 0);
@@ -42,8 +42,8 @@ test('the order is the one of Buffer', () => {
   );
 });
 
-test('concatBytes puts the pieces one after the other in new memory', () => {
-  fc.assert(
+test('concatBytes puts the pieces one after the other in new memory', async () => {
+  await fc.assert(
     fc.property(fc.array(anyBytes), (pieces) => {
       expect(concatBytes(...pieces)).toEqual(Uint8Array.from(pieces.flatMap((piece) => [...piece])));
     }),
@@ -78,8 +78,8 @@ test('printBytes shows the first bytes of long ones and says how many there are'
   expect(printBytes(new Uint8Array(100))).toBe(`0x${'00'.repeat(32)}… (100 bytes)`);
 });
 
-test('different bytes print differently', () => {
-  fc.assert(
+test('different bytes print differently', async () => {
+  await fc.assert(
     fc.property(anyBytes, anyBytes, (left, right) => {
       expect(printBytes(left) === printBytes(right)).toBe(equalBytes(left, right));
     }),

@@ -9,8 +9,8 @@ test('a timestamp is the milliseconds shifted by 18 bits, plus the counter', () 
   expect(composeTimestamp({ physicalMs: 2 ** 46 - 1, logical: 2 ** 18 - 1 })).toBe(2n ** 64n - 1n);
 });
 
-test('its parts come back', () => {
-  fc.assert(
+test('its parts come back', async () => {
+  await fc.assert(
     fc.property(parts, (given) => {
       expect(decomposeTimestamp(composeTimestamp(given))).toEqual(given);
     }),
@@ -18,8 +18,8 @@ test('its parts come back', () => {
   );
 });
 
-test('timestamps are ordered by milliseconds, then by counter', () => {
-  fc.assert(
+test('timestamps are ordered by milliseconds, then by counter', async () => {
+  await fc.assert(
     fc.property(parts, parts, (left, right) => {
       const expected = left.physicalMs - right.physicalMs || left.logical - right.logical;
       const difference = composeTimestamp(left) - composeTimestamp(right);

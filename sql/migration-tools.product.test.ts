@@ -9,8 +9,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { type Knex, knex } from 'knex';
-import { type Generated, Kysely, type Migration, Migrator, MysqlDialect, NO_MIGRATIONS, sql } from 'kysely';
+import { type Generated, Kysely, MysqlDialect, sql } from 'kysely';
 import { jsonArrayFrom } from 'kysely/helpers/mysql';
+import { type Migration, Migrator, NO_MIGRATIONS } from 'kysely/migration';
 import { createPool } from 'mysql2';
 import { createConnection } from 'mysql2/promise';
 import { DataTypes, Sequelize } from 'sequelize';

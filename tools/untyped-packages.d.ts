@@ -21,9 +21,3 @@ declare module 'jest-light-runner' {
     ): Promise<void>;
   }
 }
-
-// Node can require this ES module. But with `"module": "node16"`, TypeScript refuses its own types in a CommonJS file.
-declare module '@exodus/bytes/encoding-lite.js' {
-  export function getBOMEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' | null;
-  export function legacyHookDecode(bytes: Uint8Array): string;
-}

@@ -44,7 +44,7 @@ const OPTIONS: BundleOptions = {
 };
 
 /** The packages that the given code imports. */
-const SHARED_PACKAGES = ['@bufbuild/protobuf/wire', '@noble/hashes/legacy'];
+const SHARED_PACKAGES = ['@bufbuild/protobuf/wire', '@noble/hashes/legacy.js'];
 
 /**
  * Generates the browser's version of `grader/worker/shared-modules.ts`: a static table of all modules that stores

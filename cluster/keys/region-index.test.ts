@@ -21,7 +21,7 @@ test('a region that was split has its new range; the other half is found as soon
   expect(index.find(bytesOf('l'))).toBeUndefined();
 });
 
-test('it finds the same regions as a search of all', () => {
+test('it finds the same regions as a search of all', async () => {
   const key = fc.uint8Array({ maxLength: 2, max: 3 });
   const property = fc.property(
     fc.array(key, { maxLength: 8 }),
@@ -43,5 +43,5 @@ test('it finds the same regions as a search of all', () => {
       expect(index.overlapping(range)).toEqual(left.filter((each) => overlaps(rangeOf(each), range)));
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });

@@ -101,7 +101,7 @@ test('skipping old versions changes no result, among rollbacks, locks, newer ver
   const kind = fc.constantFrom(WriteKind.Put, WriteKind.Put, WriteKind.Delete, WriteKind.Rollback, WriteKind.Lock);
   const records = fc.array(fc.tuple(fc.nat(8), fc.nat(40), kind), { minLength: 50, maxLength: 200 });
   const capacity = fc.constantFrom(2_500, 8_000, 1e6);
-  const property = fc.asyncProperty(records, capacity, fc.nat(41), async (all, capacityBytes, timestamp) => {
+  const property = fc.property(records, capacity, fc.nat(41), async (all, capacityBytes, timestamp) => {
     const batches = all.map((record) => version(...record));
     const later = batches.splice(0, 20);
     const { engine, inner } = await started(batches.flat(), capacityBytes);

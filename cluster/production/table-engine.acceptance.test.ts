@@ -219,7 +219,7 @@ test('old snapshots answer as those of the disk do, among writes, loads and evic
   // Long keys, so that the loads of `write` are widened.
   const longKey = (at: number) => bytesOf(`${at >> 3}-version${at & 7}`);
   const steps = fc.array(step, { minLength: 150, maxLength: 200 });
-  const property = fc.asyncProperty(fc.constantFrom(2_500, 6_000, 1e6), steps, async (capacity, all) => {
+  const property = fc.property(fc.constantFrom(2_500, 6_000, 1e6), steps, async (capacity, all) => {
     const { engine, disk } = await started(capacity);
     const both = (): [EngineSnapshot, EngineSnapshot] => [engine.snapshot(), disk.inner.snapshot()];
     const snapshots = [both()];

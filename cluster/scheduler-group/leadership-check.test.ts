@@ -1,6 +1,6 @@
 import { LeadershipCheck } from './leadership-check';
 
-const settle = (): Promise<void> => new Promise(setImmediate);
+const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** A check whose clock only `sleep` advances, and whose reads the test ends. */
 function setUp(usesLease: boolean) {

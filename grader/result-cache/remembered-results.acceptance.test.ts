@@ -105,7 +105,7 @@ function run({ test }: PlannedTest): TestResult {
   return { ...resultOf(planOf(test.part), hash[0]! % 4 > 0 ? 'pass' : 'violation'), traceHash: hash.toString('hex') };
 }
 
-test('after any edits, a grade with remembered results equals a fresh one', () => {
+test('after any edits, a grade with remembered results equals a fresh one', async () => {
   const plans = ['lab1', 'lab2aa', 'lab2b'].map((part) => planOf(part));
   const file = constantFrom(...GIVEN_FILES, ...OTHER_FILES, ...SOLUTION_FILES.map((name) => `labs/${name}`));
   const edits = array(record({ file, text: constantFrom('one', 'two') }), { minLength: 1, maxLength: 12 });
@@ -125,7 +125,7 @@ test('after any edits, a grade with remembered results equals a fresh one', () =
       memory.save(plans, fresh);
     }
   });
-  assert(check, { numRuns: 40, seed: 1 });
+  await assert(check, { numRuns: 40, seed: 1 });
   expect(used).toBeGreaterThan(50);
 });
 

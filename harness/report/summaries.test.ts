@@ -62,17 +62,17 @@ function tellBatch(batch: WriteBatch): string {
   return tellCall([['node 1', 'write', { number: 1, batch: facts }]]);
 }
 
-test('a message and a ready name their entries', () => {
+test('a message and a ready name their entries', async () => {
   const property = fc.property(INDEXES, (indexes) => {
     const entries = indexes.map((index) => makeEntry(1, index));
     const message = describeMessage(makeMessage(MessageType.MsgAppend, 2, { entries }));
     expectIndexes(/entries (.*) after/.exec(message)![1]!, indexes);
     expectIndexes(summarizeReady({ entries, committedEntries: [], messages: [] } as unknown as Ready), indexes);
   });
-  fc.assert(property, OPTIONS);
+  await fc.assert(property, OPTIONS);
 });
 
-test('a step names the entries that a batch writes or deletes in each region', () => {
+test('a step names the entries that a batch writes or deletes in each region', async () => {
   const property = fc.property(fc.array(INDEXES, { minLength: 1, maxLength: 2 }), fc.boolean(), (regions, isPut) => {
     const batch = regions.flatMap((indexes, i) =>
       indexes.map((index) => (isPut ? putEntry(i + 1, makeEntry(1, index)) : deleteEntry(i + 1, index))),
@@ -84,22 +84,22 @@ test('a step names the entries that a batch writes or deletes in each region', (
         [...new Set(indexes)].sort((left, right) => left - right),
       );
   });
-  fc.assert(property, OPTIONS);
+  await fc.assert(property, OPTIONS);
 });
 
 test('a step counts the regions of a batch if they are many', () => {
   expect(tellBatch(range(1, 50).map((id) => putEntry(id, makeEntry(1, 1))))).toContain('entries of 50 regions');
 });
 
-test('a step counts a key once, however often a batch writes it', () => {
+test('a step counts a key once, however often a batch writes it', async () => {
   const property = fc.property(fc.array(fc.constantFrom(...'abcdef'.split('')), { minLength: 1 }), (keys) => {
     const text = tellBatch(keys.map((key) => ({ type: 'put', cf: 'default', key: bytesOf(key), value: bytesOf('') })));
     expect(Number(/(\d+) keys/.exec(text)?.[1] ?? text.match(/"[a-f]"/g)!.length)).toBe(new Set(keys).size);
   });
-  fc.assert(property, OPTIONS);
+  await fc.assert(property, OPTIONS);
 });
 
-test('a step counts a client once, however many answers it gets', () => {
+test('a step counts a client once, however many answers it gets', async () => {
   const property = fc.property(fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 1 }), (clients) => {
     const text = tellCall(
       clients.map((id, message) => [
@@ -110,10 +110,10 @@ test('a step counts a client once, however many answers it gets', () => {
     );
     expect(Number(/(\d+) clients/.exec(text)?.[1] ?? 1)).toBe(new Set(clients).size);
   });
-  fc.assert(property, OPTIONS);
+  await fc.assert(property, OPTIONS);
 });
 
-test('a step names the entries that a log gains and loses, or else quotes the log', () => {
+test('a step names the entries that a log gains and loses, or else quotes the log', async () => {
   const state = (entries: readonly { index: number; term: number }[]): Event => [
     'node 1',
     'state',
@@ -130,10 +130,10 @@ test('a step names the entries that a log gains and loses, or else quotes the lo
     expectIndexes(named!, gained);
     expectIndexes(lost, range(keptCount + 1, keptCount + removedCount));
   });
-  fc.assert(property, OPTIONS);
+  await fc.assert(property, OPTIONS);
 });
 
-test('folded repetitions stand for as many rows as they say, and are called the same only if they are', () => {
+test('folded repetitions stand for as many rows as they say, and are called the same only if they are', async () => {
   const cell = fc.record({
     text: fc.constantFrom('a', 'a', 'a', 'b'),
     kind: fc.constantFrom('plain', 'scan', 'count'),
@@ -158,15 +158,15 @@ test('folded repetitions stand for as many rows as they say, and are called the 
     const texts = rows.map(({ cells }) => cells[0]!.text);
     expect(read.map((text, i) => text ?? texts[i])).toEqual(texts);
   });
-  fc.assert(property, OPTIONS);
+  await fc.assert(property, OPTIONS);
 });
 
-test('a summary of traffic counts the messages of the kinds that it names, and the other kinds', () => {
+test('a summary of traffic counts the messages of the kinds that it names, and the other kinds', async () => {
   const property = fc.property(fc.array(fc.constantFrom(...'abcdefghi'.split('')), { size: 'medium' }), (types) => {
     const text = describeTraffic(types.map((type) => ({ from: 'x', type })));
     const named = [...text.matchAll(/(\d+) (\w) from/g)];
     for (const [, count, type] of named) expect(types.filter((each) => each === type)).toHaveLength(Number(count));
     expect(named.length + Number(/(\d+) other/.exec(text)?.[1] ?? 0)).toBe(new Set(types).size);
   });
-  fc.assert(property, OPTIONS);
+  await fc.assert(property, OPTIONS);
 });

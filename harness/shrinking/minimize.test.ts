@@ -5,7 +5,7 @@ import { minimize } from './minimize';
 const ITEMS = Array.from({ length: 40 }, (_, i) => i);
 
 test('the result still fails, and removing any one item makes it pass', async () => {
-  const property = fc.asyncProperty(fc.uniqueArray(fc.nat(39), { minLength: 1, maxLength: 6 }), async (needed) => {
+  const property = fc.property(fc.uniqueArray(fc.nat(39), { minLength: 1, maxLength: 6 }), async (needed) => {
     const kept = await minimize(ITEMS, async (items) => needed.every((item) => items.includes(item)));
     expect(kept).toEqual([...needed].sort((left, right) => left - right));
   });

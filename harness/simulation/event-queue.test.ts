@@ -8,8 +8,8 @@ function drain(queue: EventQueue): number[] {
   return order;
 }
 
-test('events are taken in the order of time; events at the same time in the order of scheduling', () => {
-  fc.assert(
+test('events are taken in the order of time; events at the same time in the order of scheduling', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(20), { maxLength: 60 }), (times) => {
       const queue = new EventQueue();
       for (const at of times) queue.schedule(at, () => undefined);

@@ -5,7 +5,7 @@
 import { chmodSync, mkdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import { create } from 'tar';
+import { createSync } from 'tar';
 
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { treeFiles } from '#server/system/list-files';
@@ -78,7 +78,7 @@ describe('a new release', () => {
 
   test('can be packed by hand, with entries for its folders', () => {
     const cwd = files.of('1.0.0').restore(join(home, 'source'));
-    create({ file: files.of('3.0.0').file, cwd, gzip: true, sync: true }, ['.']);
+    createSync({ file: files.of('3.0.0').file, cwd, gzip: true }, ['.']);
     expect(files.of('3.0.0').list()).toEqual(Object.keys(OLD));
   });
 

@@ -2,10 +2,10 @@
  * The files that `npm run record:release` has recorded, in `.tar.gz` archives. Each archive is complete by itself.
  * All paths in an archive have slashes.
  */
-import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 
-import { PackSync, type ReadEntry, list } from 'tar';
+import { PackSync, entriesSync } from 'tar';
 
 import { assert } from '#kit/assert';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
@@ -78,14 +78,12 @@ export class ReleaseArchive {
       strict: true,
       mtime: MODIFIED_AT,
       // Like git, keep only the executable bit, because the others depend on the umask.
-      onWriteEntry: ({ stat }) => void (stat!.mode = stat!.mode & 0o100 ? 0o755 : 0o644),
+      onWriteEntry: (entry) => void (entry.mode = entry.mode! & 0o100 ? 0o755 : 0o644),
     });
-    const chunks: Buffer[] = [];
-    pack.on('data', (chunk) => chunks.push(chunk));
     // Hidden files count too, because `class` and `exam` keep their state in them.
     for (const path of treeFiles(source, '.', { isSkipped: () => false })) pack.add(path);
     pack.end();
-    writeFileSync(this.file, Buffer.concat(chunks));
+    writeFileSync(this.file, Buffer.concat([...pack]));
     this.cachedFiles = undefined;
   }
 
@@ -138,14 +136,11 @@ export const RELEASED_FILES = new ReleasedFiles(join(__dirname, '../../tests/rel
 
 function readArchive(file: string): Map<string, ArchivedFile> {
   const files = new Map<string, ArchivedFile>();
-  const onReadEntry = (entry: ReadEntry): void => {
-    if (entry.type === 'Directory') return;
+  for (const entry of entriesSync(readFileSync(file), { file, strict: true })) {
+    if (entry.type === 'Directory') continue;
     assert(entry.type === 'File', `${entry.path} in ${file} is not a plain file`);
-    const chunks: Buffer[] = [];
-    entry.on('data', (chunk) => chunks.push(chunk));
-    entry.on('end', () => files.set(posix.normalize(entry.path), { bytes: Buffer.concat(chunks), mode: entry.mode! }));
-  };
-  list({ file, sync: true, strict: true, onReadEntry });
+    files.set(posix.normalize(entry.path), { bytes: Buffer.from(entry.arrayBuffer()), mode: entry.mode! });
+  }
   return files;
 }
 

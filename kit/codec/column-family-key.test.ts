@@ -17,8 +17,8 @@ test('the encoding is the one that is on disks', () => {
   ]);
 });
 
-test('a key comes back as it was, in memory of its own', () => {
-  fc.assert(
+test('a key comes back as it was, in memory of its own', async () => {
+  await fc.assert(
     fc.property(families, keys, (cf, key) => {
       const encoded = encodeColumnFamilyKey(cf, key);
       const decoded = decodeColumnFamilyKey(encoded);
@@ -29,8 +29,8 @@ test('a key comes back as it was, in memory of its own', () => {
   );
 });
 
-test('keys of a family keep their order and lie between its first key and its end', () => {
-  fc.assert(
+test('keys of a family keep their order and lie between its first key and its end', async () => {
+  await fc.assert(
     fc.property(families, keys, keys, (cf, left, right) => {
       const [encodedLeft, encodedRight] = [encodeColumnFamilyKey(cf, left), encodeColumnFamilyKey(cf, right)];
       expect(Math.sign(compareBytes(encodedLeft, encodedRight))).toBe(Math.sign(compareBytes(left, right)));

@@ -25,8 +25,8 @@ test.each([
   expect(toHex(encodeBytes(bytesOf(text)))).toBe(hex);
 });
 
-test('bytes come back, and so does what follows them', () => {
-  fc.assert(
+test('bytes come back, and so does what follows them', async () => {
+  await fc.assert(
     fc.property(byteStrings, byteStrings, (bytes, rest) => {
       const decoded = decodeBytes(concatBytes(encodeBytes(bytes), rest));
       expect(decoded.bytes).toEqual(bytes);
@@ -36,8 +36,8 @@ test('bytes come back, and so does what follows them', () => {
   );
 });
 
-test('encoded bytes are ordered as the bytes are, whatever is appended', () => {
-  fc.assert(
+test('encoded bytes are ordered as the bytes are, whatever is appended', async () => {
+  await fc.assert(
     fc.property(byteStrings, byteStrings, byteStrings, byteStrings, (left, right, afterLeft, afterRight) => {
       const order = compareBytes(left, right);
       fc.pre(order !== 0);

@@ -22,8 +22,8 @@ describe.each([
   { order: 'ascending', sign: 1, encode: encodeUint64, decode: decodeUint64 },
   { order: 'descending', sign: -1, encode: encodeUint64Descending, decode: decodeUint64Descending },
 ])('$order', ({ sign, encode, decode }) => {
-  test('a number comes back, with any bytes before and after it in memory', () => {
-    fc.assert(
+  test('a number comes back, with any bytes before and after it in memory', async () => {
+    await fc.assert(
       fc.property(numbers, fc.uint8Array({ maxLength: 9 }), (value, other) => {
         const whole = concatBytes(other, encode(value), other);
         expect(decode(whole.subarray(other.length))).toBe(value);
@@ -32,8 +32,8 @@ describe.each([
     );
   });
 
-  test('bytes have the order that is promised', () => {
-    fc.assert(
+  test('bytes have the order that is promised', async () => {
+    await fc.assert(
       fc.property(numbers, numbers, (left, right) => {
         const expected = left === right ? 0 : left < right ? -sign : sign;
         expect(Math.sign(compareBytes(encode(left), encode(right)))).toBe(expected);
@@ -63,8 +63,8 @@ test.each([-1, 0.5, 2 ** 53, NaN])('%d is no index', (value) => {
   expect(() => encodeIndex(value)).toThrow('is not an integer from 0 to 2^53 - 1');
 });
 
-test('an index comes back from any position', () => {
-  fc.assert(
+test('an index comes back from any position', async () => {
+  await fc.assert(
     fc.property(fc.maxSafeNat(), fc.uint8Array({ maxLength: 9 }), (value, other) => {
       expect(indexAt(concatBytes(other, encodeIndex(value), other), other.length)).toBe(value);
     }),

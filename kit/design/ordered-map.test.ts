@@ -5,7 +5,7 @@ import { OrderedMap } from './ordered-map';
 const number = fc.integer({ min: 0, max: 15 });
 const changes = fc.array(fc.tuple(number, fc.option(fc.nat(), { nil: undefined })), { maxLength: 60, size: 'max' });
 
-test('each version of a map keeps its entries, in each range and direction', () => {
+test('each version of a map keeps its entries, in each range and direction', async () => {
   const property = fc.property(changes, number, number, fc.boolean(), (list, start, end, isDescending) => {
     let map = OrderedMap.empty<number>();
     const model = new Map<number, number>();
@@ -23,5 +23,5 @@ test('each version of a map keeps its entries, in each range and direction', () 
       expect([version.size, version.get(range.start)]).toEqual([expected.size, expected.get(start)]);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 40 });
+  await fc.assert(property, { seed: 1, numRuns: 40 });
 });

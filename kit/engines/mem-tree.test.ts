@@ -101,9 +101,9 @@ class ModelMap {
   }
 }
 
-test('every version holds what a map holds, also after later versions were made', () => {
+test('every version holds what a map holds, also after later versions were made', async () => {
   const range = fc.record({ start: keys, end: keys }, { requiredKeys: [] });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(batches), range, fc.array(keys), (history, bounds, probe) => {
       const versions = [{ tree: MemTree.empty(), model: new ModelMap(new Map()) }];
       for (const batch of history) {

@@ -88,8 +88,8 @@ test('insert, update and remove give new trees and leave the old ones, iterators
 });
 
 /** The tree is persistent if no node that an older version can reach is ever modified. */
-test('no change writes to a node of an older version', () => {
-  fc.assert(
+test('no change writes to a node of an older version', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(40), { minLength: 20, maxLength: 120 }), (toggles) => {
       let tree = emptyPersistentTree();
       for (const key of toggles) {

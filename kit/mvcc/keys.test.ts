@@ -28,27 +28,27 @@ test('keys have the bytes that the format gives them', () => {
   );
 });
 
-test('versions are in the order of their user keys, the newest version of a key first, after its lock', () => {
+test('versions are in the order of their user keys, the newest version of a key first, after its lock', async () => {
   const property = fc.property(userKeys, timestamps, userKeys, timestamps, (key, timestamp, other, otherTimestamp) => {
     const order =
       Math.sign(compareBytes(key, other)) || Number(otherTimestamp > timestamp) - Number(otherTimestamp < timestamp);
     expect(Math.sign(compareBytes(versionKey(key, timestamp), versionKey(other, otherTimestamp)))).toBe(order);
     expect(compareBytes(lockKey(key), versionKey(key, timestamp))).toBeLessThan(0);
   });
-  fc.assert(property, SEED);
+  await fc.assert(property, SEED);
 });
 
-test('what was encoded is decoded', () => {
+test('what was encoded is decoded', async () => {
   const property = fc.property(userKeys, timestamps, (userKey, timestamp) => {
     const version = versionKey(userKey, timestamp);
     expect(decodeVersionKey(version)).toEqual({ userKey, timestamp });
     expect([decodeUserKey(version), decodeUserKey(lockKey(userKey))]).toEqual([userKey, userKey]);
     expect(() => decodeVersionKey(lockKey(userKey))).toThrow('not a timestamp');
   });
-  fc.assert(property, SEED);
+  await fc.assert(property, SEED);
 });
 
-test('a range of versions has the versions of one key between two timestamps, both included', () => {
+test('a range of versions has the versions of one key between two timestamps, both included', async () => {
   const property = fc.property(
     userKeys,
     timestamps,
@@ -60,11 +60,11 @@ test('a range of versions has the versions of one key between two timestamps, bo
       expect(contains(versionRange(key, { newest, oldest }), versionKey(other, timestamp))).toBe(isIn);
     },
   );
-  fc.assert(property, { ...SEED, numRuns: 1_000 });
+  await fc.assert(property, { ...SEED, numRuns: 1_000 });
   expect(contains(versionRange(bytesOf('k'), {}), versionKey(bytesOf('k'), 0n))).toBe(true);
 });
 
-test('no user key is between a key and the next one, or the last one before it', () => {
+test('no user key is between a key and the next one, or the last one before it', async () => {
   const property = fc.property(userKeys, userKeys, (key, other) => {
     expect(compareBytes(other, key) > 0 && compareBytes(other, nextUserKey(key)) < 0).toBe(false);
     if (key.length === 0) return;
@@ -74,10 +74,10 @@ test('no user key is between a key and the next one, or the last one before it',
       false,
     ]);
   });
-  fc.assert(property, SEED);
+  await fc.assert(property, SEED);
 });
 
-test('exactly the user keys from the first one on are in a region that begins at any bytes', () => {
+test('exactly the user keys from the first one on are in a region that begins at any bytes', async () => {
   const bytes = fc.constantFrom(0, 1, 2, 3, 0xf6, 0xf7, 0xf8, 0xfe, 0xff);
   const anyStart = fc.array(bytes, { maxLength: 20 }).map((some) => Uint8Array.from(some));
   // Generate region start keys that begin with a part of an encoded user key, to hit the boundary cases often.
@@ -92,15 +92,15 @@ test('exactly the user keys from the first one on are in a region that begins at
       (key) => compareBytes(lockKey(key), start) >= 0 === compareBytes(key, first) >= 0,
     );
   });
-  fc.assert(property, { ...SEED, numRuns: 10_000 });
+  await fc.assert(property, { ...SEED, numRuns: 10_000 });
 });
 
-test('a region never ends between the lock and the versions of a key; other keys stay as they are', () => {
+test('a region never ends between the lock and the versions of a key; other keys stay as they are', async () => {
   const property = fc.property(userKeys, timestamps, (key, timestamp) => {
     expect(regionBoundary(versionKey(key, timestamp))).toEqual(lockKey(key));
     expect(regionBoundary(lockKey(key))).toEqual(lockKey(key));
   });
-  fc.assert(property, SEED);
+  await fc.assert(property, SEED);
   for (const key of ['', 'planet', 'a key that is longer than a timestamp'])
     expect(regionBoundary(bytesOf(key))).toEqual(bytesOf(key));
 });

@@ -90,8 +90,8 @@ const anyRegion = fc
   .record({ id: fc.integer({ min: 1, max: 6 }), start: fc.nat({ max: 7 }), length: fc.integer({ min: 1, max: 7 }) })
   .map(({ id, start, length }) => sampleInfo({ id, range: [KEYS[start]!, KEYS[start + length] ?? ''] }));
 
-test('on random regions it agrees with a list that is searched completely', () => {
-  fc.assert(
+test('on random regions it agrees with a list that is searched completely', async () => {
+  await fc.assert(
     fc.property(fc.array(anyRegion, { maxLength: 30 }), (infos) => {
       const tree = new RegionTree();
       const list = new RegionList();

@@ -9,14 +9,14 @@ test('a range has its start, and not its end; without bounds it has every key', 
   expect(['', 'z'].every((key) => contains({}, bytesOf(key)))).toBe(true);
 });
 
-test('a key is in the intersection if it is in both ranges', () => {
+test('a key is in the intersection if it is in both ranges', async () => {
   const key = fc.uint8Array({ maxLength: 2, max: 3 });
   const bound = fc.option(key, { nil: undefined });
   const range = fc.record({ start: bound, end: bound });
   const property = fc.property(range, range, key, (left, right, some) => {
     expect(contains(intersection(left, right), some)).toBe(contains(left, some) && contains(right, some));
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
 test.each([

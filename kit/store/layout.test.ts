@@ -30,15 +30,15 @@ test('keys have the bytes that the format gives them', () => {
   ]);
 });
 
-test('entries are in the order of their regions, then of their indexes', () => {
+test('entries are in the order of their regions, then of their indexes', async () => {
   const property = fc.property(numbers, numbers, numbers, numbers, (region, index, otherRegion, otherIndex) => {
     const order = Math.sign(region - otherRegion) || Math.sign(index - otherIndex);
     expect(Math.sign(compareBytes(entryKey(region, index), entryKey(otherRegion, otherIndex)))).toBe(order);
   });
-  fc.assert(property, SEED);
+  await fc.assert(property, SEED);
 });
 
-test("the range of a region's entries has all of them, no other region's, and nothing else", () => {
+test("the range of a region's entries has all of them, no other region's, and nothing else", async () => {
   const property = fc.property(numbers, numbers, numbers, (region, index, other) => {
     const range = entryRange(region);
     expect(isIn(range, entryKey(region, index))).toBe(true);
@@ -46,7 +46,7 @@ test("the range of a region's entries has all of them, no other region's, and no
     for (const key of [storeIdentKey(), regionStateKey(region), raftStateKey(region), applyStateKey(region)])
       expect(isIn(range, key)).toBe(false);
   });
-  fc.assert(property, SEED);
+  await fc.assert(property, SEED);
 });
 
 test('the range of regions has all their states, in the order of their ids, and nothing else', () => {

@@ -90,8 +90,8 @@ function trueVerdict({ stores, leadership, isStopping }: World): ClusterHealth['
   return count('healthy') === 3 ? 'healthy' : 'catching up';
 }
 
-function forAllWorlds(check: (world: World, status: ClusterStatus) => void): void {
-  fc.assert(
+async function forAllWorlds(check: (world: World, status: ClusterStatus) => void): Promise<void> {
+  await fc.assert(
     fc.property(worlds, (world) => check(world, observe(world))),
     {
       seed: 1,
@@ -101,9 +101,9 @@ function forAllWorlds(check: (world: World, status: ClusterStatus) => void): voi
   );
 }
 
-test('the cluster and each store are called what they are', () => {
+test('the cluster and each store are called what they are', async () => {
   const seen = new Set<string>();
-  forAllWorlds((world, status) => {
+  await forAllWorlds((world, status) => {
     // Without a leader, no store is behind one.
     const names = world.stores.map((truth) => (world.leadership === 'none' && answers(truth) ? 'up' : NAMES[truth]));
     const { verdict, stores } = healthOf(status);
@@ -113,8 +113,8 @@ test('the cluster and each store are called what they are', () => {
   expect(seen.size).toBe(8);
 });
 
-test('only a store that is cut off is blamed, and only a killed one is called down or must be restarted', () => {
-  forAllWorlds(({ stores, leadership, isStopping }, status) => {
+test('only a store that is cut off is blamed, and only a killed one is called down or must be restarted', async () => {
+  await forAllWorlds(({ stores, leadership, isStopping }, status) => {
     const those = (truth: Truth): number[] => IDS.filter((id) => stores[id - 1] === truth);
     const named = (lines: readonly string[], pattern: RegExp): number[] =>
       Array.from(lines.join('\n').matchAll(pattern), ([, id]) => Number(id));

@@ -29,7 +29,7 @@ async function read(bytes: Uint8Array, size = 1_000): Promise<DumpEntry[]> {
 
 test('any bytes come back, with any line ends, with or without a mark, in whatever pieces they are read', async () => {
   const entry = fc.record({ cf: fc.constantFrom(undefined, 'default', 'write'), key: anyBytes, value: anyBytes });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(entry, { maxLength: 4 }),
     fc.integer({ min: 1, max: 50 }),
     fc.constantFrom('', '\ufeff'),

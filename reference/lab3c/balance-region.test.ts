@@ -119,8 +119,8 @@ function moved(info: RegionInfo, { fromStore, toStore }: RegionMove): RegionInfo
   return { ...info, leader, region: { ...info.region, peers } };
 }
 
-test('no move makes its target fuller than its source, and one move per peer is enough', () => {
-  fc.assert(
+test('no move makes its target fuller than its source, and one move per peer is enough', async () => {
+  await fc.assert(
     fc.property(anyRegions, (samples) => {
       let regions = samples.map((sample, i) => sampleInfo({ ...sample, id: i + 1 }));
       for (let moves = 0; ; moves++) {

@@ -160,8 +160,8 @@ const anyHeartbeat = fc
     sampleInfo({ ...rest, range: [BOUNDS[start]!, BOUNDS[Math.min(start + length, 4)]!] }),
   );
 
-test('after random heartbeats the counters are the sums over all known regions', () => {
-  fc.assert(
+test('after random heartbeats the counters are the sums over all known regions', async () => {
+  await fc.assert(
     fc.property(fc.array(anyHeartbeat, { maxLength: 30 }), (heartbeats) => {
       const cluster = new ClusterInfo();
       for (const info of heartbeats) handleRegionHeartbeat(cluster, info);

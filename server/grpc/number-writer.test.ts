@@ -7,8 +7,8 @@ import { NumberWriter } from './number-writer';
 
 const EDGES = [0, 127, 128, 2 ** 32 - 1, 2 ** 32, 2 ** 49 - 1, 2 ** 49, Number.MAX_SAFE_INTEGER];
 
-test('a number has the bytes that the library gives it, and comes back', () => {
-  fc.assert(
+test('a number has the bytes that the library gives it, and comes back', async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.constantFrom(...EDGES), fc.nat(), fc.maxSafeNat()), (term) => {
       const entry = Entry.create({ term, index: 2 });
       const bytes = Entry.encode(entry, new NumberWriter()).finish();

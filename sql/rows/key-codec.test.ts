@@ -36,10 +36,10 @@ const TYPES: readonly (readonly [type: ColumnType, values: fc.Arbitrary<Value>])
 
 test.each(TYPES)(
   'keys of %j sort as SQL sorts the values, whatever follows them, and the value comes back',
-  (type, values) => {
+  async (type, values) => {
     const order = comparator(valueTypeOf(type));
     const nullable = fc.option(values, { freq: 5, nil: null });
-    fc.assert(
+    await fc.assert(
       fc.property(
         nullable,
         nullable,

@@ -94,7 +94,7 @@ test.each(['REPEATABLE READ', 'READ COMMITTED'])('%s: each order of the steps ha
     results.push(await atOnce(pair, [10, 20]), await atOnce(pair, [20, 10]));
     expect(results.filter((result) => !serial.includes(result))).toEqual([]);
   };
-  await fc.assert(fc.asyncProperty(pairs, property), { seed: level.length, numRuns: 40, examples });
+  await fc.assert(fc.property(pairs, property), { seed: level.length, numRuns: 40, examples });
 });
 
 /** The row `u.id = 7` does not exist. */

@@ -1,7 +1,7 @@
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { create } from 'tar';
+import { createSync } from 'tar';
 
 import { EDITION } from '#grader/catalogue/course';
 import { isStub } from '#grader/next/find-stub';
@@ -161,7 +161,7 @@ test('two items with one name are both read, and a replacement on disk settles i
 
 test('every file is accounted for, and the package of TypeKV is not graded', async () => {
   folder.write(project('package', 'stubs'));
-  create({ sync: true, gzip: true, cwd: folder.path, file: join(folder.path, 'typekv.tgz') }, ['package']);
+  createSync({ gzip: true, cwd: folder.path, file: join(folder.path, 'typekv.tgz') }, ['package']);
   const files = {
     ...mine,
     'typekv.tgz': folder.bytes('typekv.tgz'),

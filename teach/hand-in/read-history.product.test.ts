@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { create } from 'tar';
+import { createSync } from 'tar';
 
 import { EDITION } from '#grader/catalogue/course';
 import { countingWork, latenessOf } from '#teach/course/counting-work';
@@ -143,7 +143,7 @@ test.each([
 ])('an archive with stubs, whose .git has the work in %s, needs the instructor', async (_, words, commit) => {
   const name = repository([EARLY, project('.', 'stubs')], ...words, [ON_TIME, project('.', 'new')], 'checkout main');
   folder.write(project(name, 'stubs'));
-  create({ file: join(folder.path, `${name}.tar`), cwd: folder.path, sync: true }, [name]);
+  createSync({ file: join(folder.path, `${name}.tar`), cwd: folder.path }, [name]);
   const { problem } = await folder.read([`${name}.tar`]);
   expect(problem).toEqual({ state: 'ambiguous', reason: expect.stringContaining(`${name}/.git`) });
   expect(outcome(await folder.read([`${name}.tar`], { use: `${name}/.git`, commit }))).toBe('new,new');

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { create } from 'tar';
+import { createSync } from 'tar';
 
 import { EDITION } from '#grader/catalogue/course';
 
@@ -55,7 +55,7 @@ test('a time or a revision selects the commit', async () => {
 test('a bundle, a bare repository, an archive of .git and a clone are repositories, too', async () => {
   folder.git('kv', 'bundle create ../kv.bundle main');
   folder.git('.', 'clone --bare kv kv.git');
-  create({ sync: true, cwd: folder.path, file: join(folder.path, 'history.tar') }, ['kv/.git']);
+  createSync({ cwd: folder.path, file: join(folder.path, 'history.tar') }, ['kv/.git']);
   for (const name of ['kv.bundle', 'kv.git', 'history.tar', 'kv']) {
     const [last, earlier] = [await folder.read([name]), await folder.read([name], { commit: before })];
     expect([name, last.repository?.commit, outcome(earlier)]).toEqual([name, commits[1], 'old,old']);

@@ -62,7 +62,7 @@ test.each([undefined, '2 days', '4 days', '40 hours'])(
   'with the late budget %s, the default never gives a lower total than the last commits',
   async (budget) => {
     let gains = 0;
-    const property = fc.asyncProperty(terms, async ({ late, weights, histories }) => {
+    const property = fc.property(terms, async ({ late, weights, histories }) => {
       const courseWith = (commit?: string): object => {
         const assignments = ASSIGNMENTS.map((name, i) => [
           name,
@@ -90,7 +90,7 @@ test.each([undefined, '2 days', '4 days', '40 hours'])(
       seed: 1,
       numRuns: Number(process.env['SEEDS'] ?? 2),
       endOnFailure: true,
-      unbiased: true,
+      plugins: [fc.unbiased()],
     });
     expect(gains).toBeGreaterThan(0);
   },

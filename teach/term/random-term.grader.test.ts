@@ -48,7 +48,7 @@ const GRADE_ALL = ASSIGNMENTS.map((each): TermEvent => ({ kind: 'grade', assignm
 const LINE = '../grades --course ../course.yml --roster ../roster.csv --out ../term';
 
 test('in a term whose course file changes between runs, each score is that of the model, or is open', async () => {
-  const property = fc.asyncProperty(terms, async ({ budgetDays, seedBaseOfDan, beginning, events }) => {
+  const property = fc.property(terms, async ({ budgetDays, seedBaseOfDan, beginning, events }) => {
     const played = new PlayedTerm(budgetDays, seedBaseOfDan);
     const clock = jest.spyOn(Date, 'now').mockImplementation(() => played.now);
     try {

@@ -50,7 +50,7 @@ function entryOf(file: string, account: readonly FileAccount[]): FileAccount | u
 
 test("each student has one row, with their project's files or a reason, and each file is accounted for", async () => {
   const selection = select({ parts: ['lab1'], seedBase: 1 }, EDITION);
-  const property = fc.asyncProperty(classPlans, async (plan) => {
+  const property = fc.property(classPlans, async (plan) => {
     const { submissions, account } = await readClass([writeDownload(plan)], { selection });
     const inputs = filesIn(downloadOf(plan).tree);
     expect(submissions).toHaveLength(plan.students.length);
@@ -76,13 +76,13 @@ test("each student has one row, with their project's files or a reason, and each
 });
 
 test('in a term, each person has the files and the lateness of the draw, or a reported problem', async () => {
-  await fc.assert(fc.asyncProperty(termPlans, checkTerm), { seed: 1, numRuns: 20 });
+  await fc.assert(fc.property(termPlans, checkTerm), { seed: 1, numRuns: 20 });
 });
 
 test('the points of a row are those of `grade` in the project of the student', async () => {
   const isMixed = ({ students }: ClassPlan): boolean =>
     students.length === 3 && new Set(students.map(({ handIn }) => (handIn.fatal ? 0 : handIn.isCorrect))).size === 3;
-  const plan = fc.sample(classPlans.filter(isMixed), { seed: 1, numRuns: 1 })[0]!;
+  const plan = (await fc.sample(classPlans.filter(isMixed), { seed: 1, numRuns: 1 }))[0]!;
   const options = ['--test', 'put-then-get', '--seeds', '1', '--workers', '1'];
   const out = join(folder, 'grades');
   expect(
@@ -104,7 +104,7 @@ test.each(['canvas', 'moodle', 'blackboard'] as const)('no listed score is in th
   const isMixed = ({ students }: ClassPlan): boolean =>
     new Set(students.map(({ handIn }) => handIn.fatal ?? handIn.isCorrect)).size === 2 &&
     students.every(({ handIn }) => handIn.fatal === undefined);
-  const plan = { ...fc.sample(classPlans.filter(isMixed), { seed: layout.length, numRuns: 1 })[0]!, layout };
+  const plan = { ...(await fc.sample(classPlans.filter(isMixed), { seed: layout.length, numRuns: 1 }))[0]!, layout };
   const out = join(folder, `grades-${layout}`);
   const options = ['--parts', 'lab1', '--test', 'put-then-get', '--seeds', '1', '--workers', '1', '--allow-no-sandbox'];
   const words = ['class', writeDownload(plan), '--out', out, ...options];

@@ -7,5 +7,5 @@ import { termPlans } from '#teach/class/testing/random-term';
 jest.setTimeout(1_200_000);
 
 test('in many terms, each person has the files and the lateness of the draw, or a reported problem', async () => {
-  await fc.assert(fc.asyncProperty(termPlans, checkTerm), { seed: 2, numRuns: 500 });
+  await fc.assert(fc.property(termPlans, checkTerm), { seed: 2, numRuns: 500 });
 });

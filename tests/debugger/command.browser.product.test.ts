@@ -277,7 +277,7 @@ describeInBrowser('the page of typekv debug', () => {
     const keys = 'Tab Tab Shift+Tab ArrowDown ArrowLeft ArrowRight Backspace n n x x d l c r p i h e u t'.split(' ');
     const moves = fc.noBias(fc.oneof({ arbitrary: fc.constantFrom(...keys), weight: 3 }, fc.nat()));
     let dropped = 0;
-    for (const move of fc.sample(moves, { seed: 1, numRuns: 150 })) {
+    for (const move of await fc.sample(moves, { seed: 1, numRuns: 150 })) {
       const buttons = page.locator(':is(#choice, #picture, #pending) button:visible:enabled:not([aria-disabled=true])');
       if (typeof move === 'number') await buttons.nth(move % (await buttons.count())).focus();
       // The last message is mostly not the selected one.

@@ -27,7 +27,7 @@ test.each([
   const byHand = await ByHand.open(testId, REFERENCE);
   const { session } = byHand;
   const original = session.branch;
-  for (const numbers of fc.sample(DRAWS, { seed: 1, numRuns: BRANCHES })) {
+  for (const numbers of await fc.sample(DRAWS, { seed: 1, numRuns: BRANCHES })) {
     const below = (limit: number): number => numbers.pop()! % limit;
     session.switchTo(original, below(original.steps));
     await session.settled;

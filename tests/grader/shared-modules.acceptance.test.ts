@@ -6,11 +6,10 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import fc from 'fast-check';
-
 import { makePool } from '#grader/run/make-pool';
 import { inDelete } from '#grader/run/testing/broken-solution';
 import type { ExplainResult, GradeTask, SeedsResult } from '#grader/worker/task';
+import { RandomIntegers } from '#harness/checkers/linearizability/testing/random-integers';
 
 /** Each changes the object `$`, and gives a number that depends on the earlier changes. */
 const OF_OBJECT = [
@@ -77,14 +76,10 @@ const SOURCES = [
 ] as const;
 
 const MODULES = HOLDERS.flatMap(([declaration, object, changes], seed) => {
-  const choices = fc.tuple(
-    fc.constantFrom(...changes),
-    fc.constantFrom(...ROUTES),
-    fc.constantFrom(...HANDLERS),
-    fc.constantFrom(...SOURCES),
-  );
+  const random = new RandomIntegers(seed);
+  const draw = () => [random.pick(changes), random.pick(ROUTES), random.pick(HANDLERS), random.pick(SOURCES)] as const;
   const caughtThroughAlias = [changes[0]!, ROUTES[1]!, HANDLERS[1]!, SOURCES[0]] as const;
-  const drawn = fc.sample(choices, { seed, numRuns: 6, unbiased: true });
+  const drawn = Array.from({ length: 6 }, draw);
   return [caughtThroughAlias, ...drawn].map(([change, route, handler, [head, name]]) => {
     const body = handler(route(object.replace('X', `(${name})`), change));
     return [declaration, `${head.replace('DECLARATION', declaration)} export function probe() { ${body} }`] as const;

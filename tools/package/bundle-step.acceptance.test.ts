@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { create } from 'tar';
+import { createSync } from 'tar';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { API, type Files, SampleFolder, lab1, project, work } from '#teach/hand-in/testing/sample-hand-ins';
@@ -29,7 +29,7 @@ function run(name: string, files: Files): string {
 }
 
 test('the autograder takes a .tar.gz file and loose files', () => {
-  create({ sync: true, gzip: true, cwd: folder.path, file: join(folder.path, 'made') }, ['my-kv']);
+  createSync({ gzip: true, cwd: folder.path, file: join(folder.path, 'made') }, ['my-kv']);
   expect(run('archive', { 'my-kv.tar.gz': folder.bytes('made') })).toBe(work('new'));
   expect(run('loose', lab1('.', 'new'))).toBe(work('new'));
 });

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 
-import { create, extract } from 'tar';
+import { createSync, extractSync } from 'tar';
 
 import { stubTexts } from '#cli/pack/stub-texts';
 import { printError } from '#cli/print';
@@ -21,13 +21,13 @@ async function restoreStubs(file: string): Promise<void> {
   const stubs = await stubTexts(EDITION);
   const cwd = makeTemporaryFolder('typekv-package-');
   try {
-    extract({ file, cwd, sync: true });
+    extractSync({ file, cwd });
     const root = join(cwd, 'package');
     const paths = treeFiles(root, 'labs', ALL).filter((path) => path !== 'labs/tsconfig.json');
     if (isDeepStrictEqual(new Map(paths.map((path) => [path, readFileSync(join(root, path), 'utf8')])), stubs)) return;
     for (const path of paths) removeFile(join(root, path));
     writeFiles(root, stubs);
-    create({ file, cwd, sync: true, gzip: true, portable: true, noMtime: true }, treeFiles(cwd, 'package', ALL));
+    createSync({ file, cwd, gzip: true, portable: true, noMtime: true }, treeFiles(cwd, 'package', ALL));
     printError(
       "The package has the stubs instead of your work in labs/.\nSo its files and checksum differ from npm's list.",
     );

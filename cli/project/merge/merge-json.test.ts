@@ -113,12 +113,12 @@ describe('a file of settings with comments', () => {
   });
 });
 
-test('a file that the student has only formatted gets exactly the new values, and stays plain JSON', () => {
+test('a file that the student has only formatted gets exactly the new values, and stays plain JSON', async () => {
   const { fields } = fc.letrec<{ fields: object; value: unknown }>((tie) => ({
     fields: fc.dictionary(fc.constantFrom('a', 'b', 'c'), tie('value'), { noNullPrototype: true }),
     value: fc.oneof({ maxDepth: 3 }, fc.constantFrom(-1, null, '// ,'), fc.array(tie('value')), tie('fields')),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(fields, fields, fc.constantFrom(0, 4), (before, now, indent) => {
       const versions = { base: text(before), own: `\n${text(before, indent)}`, given: text(now) };
       expect(JSON.parse(mergeFile('package.json', versions).text!)).toEqual(now);

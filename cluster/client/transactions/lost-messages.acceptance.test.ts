@@ -96,7 +96,7 @@ const POSSIBLE = [
 
 test.each(PROTOCOLS)('%s: all writes stay or none, and the outcome is true', async (_, options, keys) => {
   const outcomes = new Set<string>();
-  const property = fc.asyncProperty(losses, timestamps, async (loss, getsTimestamp) => {
+  const property = fc.property(losses, timestamps, async (loss, getsTimestamp) => {
     const cluster = await SteppedTransactions.started(['m']);
     let n = 0;
     cluster.storeTimestamp = (allocate) =>

@@ -92,7 +92,7 @@ test('a scan finds each entry once, whatever the bytes are at which the regions 
       maxLength: 4,
     },
   );
-  const property = fc.asyncProperty(bounds, fc.integer({ min: 1, max: 5 }), async (keys, limit) => {
+  const property = fc.property(bounds, fc.integer({ min: 1, max: 5 }), async (keys, limit) => {
     const all = await started();
     await write(all, 'abcdexyz');
     for (const key of keys)

@@ -40,7 +40,7 @@ function expectedAfter(region: Region, request: readonly ChangePeerRequest[]): C
   }
 }
 
-test('after any changes of roles, the region has the configuration that part 5c computes', () => {
+test('after any changes of roles, the region has the configuration that part 5c computes', async () => {
   const run = (requests: ChangePeerRequest[][]): void => {
     let region = REGION;
     const apply = (request: ChangePeerRequest[]): void => {
@@ -58,7 +58,7 @@ test('after any changes of roles, the region has the configuration that part 5c 
       apply(request);
     }
   };
-  fc.assert(fc.property(fc.array(changes, { maxLength: 6 }), run), { numRuns: 300 });
+  await fc.assert(fc.property(fc.array(changes, { maxLength: 6 }), run), { numRuns: 300 });
 });
 
 test('a region without learners has a record like before there were roles', () => {

@@ -4,8 +4,8 @@ import { lowerBound, IntervalIndex } from './interval-index';
 
 const interval = fc.tuple(fc.nat(50), fc.nat(20)).map(([from, length]) => ({ from, to: from + length }));
 
-test('the index finds the same overlapping intervals as a linear search', () => {
-  fc.assert(
+test('the index finds the same overlapping intervals as a linear search', async () => {
+  await fc.assert(
     fc.property(fc.array(interval), interval, (items, { from, to }) => {
       const ordered = [...items].sort((left, right) => left.from - right.from);
       const expected = ordered.filter((item) => item.from <= to && item.to >= from);

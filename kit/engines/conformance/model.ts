@@ -105,7 +105,7 @@ export function describeModel<E extends Engine>(subject: EngineSubject<E>): void
   test('any sequence of calls gives what an ordered map gives', () =>
     run(async () => {
       await fc.assert(
-        fc.asyncProperty(fc.array(steps, { maxLength: 60, size: 'max' }), async (history) => {
+        fc.property(fc.array(steps, { maxLength: 60, size: 'max' }), async (history) => {
           const engine = await subject.make();
           await engine.open();
           try {

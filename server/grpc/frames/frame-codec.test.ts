@@ -36,16 +36,16 @@ function within(sent: Uint8Array[], bytes: number): Uint8Array[] {
   return sent.filter(({ length }) => (end += HEADER_BYTES + length) <= bytes);
 }
 
-test('a stream that is cut anywhere gives exactly its whole frames, however it is divided', () => {
+test('a stream that is cut anywhere gives exactly its whole frames, however it is divided', async () => {
   const property = fc.property(payloads, sizes, fc.nat(), fc.boolean(), (sent, chunks, position, isWhole) => {
     const bytes = Buffer.concat(sent.map(frameOf));
     const cut = isWhole ? bytes.length : position % bytes.length;
     expect(read(bytes.subarray(0, cut), chunks)).toEqual({ delivered: within(sent, cut), isRefused: false });
   });
-  fc.assert(property, SEEDED);
+  await fc.assert(property, SEEDED);
 });
 
-test('a damaged byte lets the frames before it arrive, and no others', () => {
+test('a damaged byte lets the frames before it arrive, and no others', async () => {
   const property = fc.property(
     payloads,
     sizes,
@@ -60,7 +60,7 @@ test('a damaged byte lets the frames before it arrive, and no others', () => {
       expect(found).toEqual({ delivered: within(sent, position), isRefused: true });
     },
   );
-  fc.assert(property, SEEDED);
+  await fc.assert(property, SEEDED);
 });
 
 test('a frame above the maximum is refused at its header', () => {

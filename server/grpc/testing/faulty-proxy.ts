@@ -76,7 +76,7 @@ export class FaultyProxy {
       });
     };
     from.on('error', () => undefined).on('close', () => later(0, () => to.end()));
-    from.on('data', (data) => {
+    from.on('data', (data: Buffer) => {
       for (let start = 0; start < data.length; start += PIECE_BYTES) {
         const piece = data.subarray(start, start + PIECE_BYTES);
         later(piece.length, () => to.write(piece));

@@ -1,5 +1,5 @@
 /** Functions of the bytes of a value. The bytes of a text depend on its character set. */
-import { md5, sha1 } from '@noble/hashes/legacy';
+import { md5, sha1 } from '@noble/hashes/legacy.js';
 
 import { toHex } from '#kit/bytes';
 import type { Value } from '#kit/sql/value';

@@ -203,7 +203,7 @@ test('in a random download, each student has one row with all their files and no
     files: fc.subarray(['kv.zip', 'raw-api.ts', 'lab1_2024_10_notes.zip', '1_2_x.pdf'], { minLength: 1 }),
   });
   const top = fc.constantFrom('', 'lab1/', 'Lab 1 submissions/all/');
-  const property = fc.asyncProperty(fc.array(student, { minLength: 1, maxLength: 6 }), top, async (all, folder) => {
+  const property = fc.property(fc.array(student, { minLength: 1, maxLength: 6 }), top, async (all, folder) => {
     const paths = all.flatMap(({ name, layout, files }, i) =>
       files.map((file, k) => layout(name, 100 + i, 9000 + 10 * i + k, file)),
     );

@@ -1,4 +1,4 @@
-import path, { type PlatformPath } from 'node:path';
+import path from 'node:path';
 
 import { withSlashes } from '#server/system/paths';
 
@@ -13,12 +13,7 @@ const WINDOWS_SOURCE = /(?<![\w.-])(?:[\w.-]+\\\\)+[\w.-]+\.[jt]s\b/g;
  * @param folder the working directory of the grade
  * @param root the folder of TypeKV
  */
-export function withoutMachinePaths(
-  json: string,
-  folder: string,
-  root: string,
-  { relative, sep }: PlatformPath = path,
-): string {
+export function withoutMachinePaths(json: string, folder: string, root: string, { relative, sep } = path): string {
   // Replace the relative path first, because it may end with the absolute one.
   const places = [relative(folder, root), root, folder].flatMap((place) => [
     place + sep,

@@ -37,7 +37,7 @@ const pageOf = (rows: ClassResults['submissions']): string =>
   overviewPage({ results: { ...sampleClass, submissions: rows } }, '');
 
 /** Calls `check` with random pages. Each row of the table has the points first, and the tests last. */
-function forAllPages(check: (page: string, table: readonly string[][]) => void): void {
+async function forAllPages(check: (page: string, table: readonly string[][]) => void): Promise<void> {
   const property = fc.property(fc.array(submissions, { minLength: 1, maxLength: 8 }), (rows) => {
     const page = pageOf(rows);
     const lines = /id="student-table"[^]*?<tbody>\n([^]*?)\n<\/tbody>/.exec(page)![1]!.split('\n');
@@ -45,11 +45,11 @@ function forAllPages(check: (page: string, table: readonly string[][]) => void):
       Array.from(line.matchAll(/<td[^>]*>(.*?)<\/td>/g), ([, cell]) => cell!.replace(/<[^>]+>/g, ''));
     check(page, lines.map(cellsOf));
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 }
 
-test('the median is that of the points in the table', () => {
-  forAllPages((page, table) => {
+test('the median is that of the points in the table', async () => {
+  await forAllPages((page, table) => {
     let points = table.flatMap(([cell]) => (cell === '' ? [] : Number(cell))).sort((one, other) => one - other);
     while (points.length > 2) points = points.slice(1, -1);
     const median = points.length === 0 ? undefined : String((points[0]! + points.at(-1)!) / 2);
@@ -57,8 +57,8 @@ test('the median is that of the points in the table', () => {
   });
 });
 
-test('a test is failed by as many students as its column has crosses, and its reasons add up to that', () => {
-  forAllPages((page, table) => {
+test('a test is failed by as many students as its column has crosses, and its reasons add up to that', async () => {
+  await forAllPages((page, table) => {
     for (const [i, { id }] of sampleClass.tests.entries()) {
       const column = table.map((cells) => cells.at(i - sampleClass.tests.length));
       const count = (mark: string): number => column.filter((cell) => cell === mark).length;

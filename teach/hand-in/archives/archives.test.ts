@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 
 import { zipSync } from 'fflate';
-import { create } from 'tar';
+import { createSync } from 'tar';
 
 import { HandInAllowances } from '#teach/hand-in/allowance';
 import { rawZip } from '#teach/hand-in/testing/raw-archives';
@@ -30,7 +30,7 @@ function withField(offset: number, value: number): Buffer {
 }
 
 function tar(names: string[], gzip: boolean): Buffer {
-  create({ sync: true, gzip, cwd: folder.path, file: join(folder.path, 'made') }, names);
+  createSync({ gzip, cwd: folder.path, file: join(folder.path, 'made') }, names);
   return folder.bytes('made');
 }
 

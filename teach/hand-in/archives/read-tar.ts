@@ -1,7 +1,7 @@
 import { type Readable, pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 
-import { Parser, type ReadEntry } from 'tar';
+import { type EntryData, Parser } from 'tar';
 
 import type { Allowance } from '#teach/hand-in/allowance';
 import { Unreadable } from '#teach/hand-in/unreadable';
@@ -17,7 +17,7 @@ export interface TarOptions {
   /** A larger entry cannot be read. */
   readonly fileBytesMax: number;
   /** Holds a piece of an entry until it is read. */
-  store(piece: Buffer): StoredBytes;
+  store(piece: Uint8Array): StoredBytes;
   /** Is called for each entry of a `node_modules/` that is left out. */
   skip(): void;
   /** Receives each entry. For a hard link, `original` is the earlier entry that has the content. */
@@ -39,41 +39,20 @@ const KINDS: Readonly<Record<string, ArchiveEntry['kind']>> = {
  * @throws Unreadable
  */
 export async function readTar(input: Readable, options: TarOptions): Promise<void> {
-  const parser = new Parser({ strict: true, brotli: false, zstd: false });
-  let failure: Error | undefined;
-  let hasEnd = false;
-  parser.on('error', (error: Error) => (failure ??= error));
-  parser.on('eof', () => (hasEnd = true));
-  // The parser does not propagate the errors of event handlers.
-  const guard = (step: () => void): void => {
-    try {
-      if (failure === undefined) step();
-    } catch (error) {
-      failure = error as Error;
-    }
-  };
-  const packages = new PackageFolders();
-  parser.on('entry', (entry: ReadEntry) => {
-    if (packages.isRepeated(entry.path)) guard(() => options.skip());
-    else readEntry(entry, options, guard);
-    entry.resume();
-  });
+  const reader = new EntryReader(options);
   // An error of either stream ends the loop below.
   const pieces = options.isCompressed ? pipeline(input, createGunzip({ chunkSize: 1 << 18 }), () => undefined) : input;
   let bytes = 0;
   try {
     for await (const piece of pieces as AsyncIterable<Buffer>) {
-      // The parser would decompress a second layer by itself, beyond our limit.
       if (bytes === 0 && formatOf(piece.subarray(0, SIGNATURE_BYTES)) === 'gzip')
         throw new Unreadable('It is compressed twice.');
       bytes += piece.length;
       options.unpacked.spend(piece.length);
-      // After the end, the parser would collect all further bytes in memory.
-      if (!hasEnd) parser.write(piece);
-      if (failure !== undefined) throw failure;
+      reader.push(piece);
     }
-    parser.end();
-    if (failure !== undefined) throw failure;
+    const { hasEnd } = reader;
+    reader.end();
     // gzip notices a missing end by itself. A plain tar file can be cut between two entries.
     if (!hasEnd && !options.isCompressed) throw new Error('its end is missing');
   } catch (error) {
@@ -81,24 +60,71 @@ export async function readTar(input: Readable, options: TarOptions): Promise<voi
   }
 }
 
-function readEntry(entry: ReadEntry, options: TarOptions, guard: (step: () => void) => void): void {
-  const { size } = entry;
-  const names = namesOf(entry.path);
-  const isWanted = size <= options.fileBytesMax && !names.includes('node_modules');
-  const content = new TarContent(isWanted);
-  const kind = KINDS[entry.type] ?? 'link';
-  const original = entry.type === 'Link' && isWanted ? namesOf(entry.linkpath ?? '') : undefined;
-  entry.on('end', () =>
-    guard(() => options.take(withoutPackages({ names, kind, size, read: content.read }), original)),
-  );
-  if (isWanted) entry.on('data', (piece: Buffer) => guard(() => content.pieces.push(options.store(piece))));
+/** Turns the bytes of an uncompressed archive into calls of `options`. */
+class EntryReader {
+  /** Whether the parser has reached the end of the archive. It ignores all further bytes. */
+  hasEnd = false;
+  private readonly parser = new Parser({ strict: true });
+  private readonly packages = new PackageFolders();
+  /** The entry whose content arrives now, unless it is left out. */
+  private current: OpenEntry | undefined;
+
+  constructor(private readonly options: TarOptions) {}
+
+  push(piece: Uint8Array): void {
+    this.parser.push(piece);
+    this.handleEvents();
+  }
+
+  end(): void {
+    this.parser.end();
+    this.handleEvents();
+  }
+
+  private handleEvents(): void {
+    for (let event = this.parser.next(); event !== undefined; event = this.parser.next()) {
+      const { current, options } = this;
+      switch (event.type) {
+        case 'entry':
+          this.current = this.open(event.entry);
+          break;
+        case 'body':
+          if (current?.content.isStored) current.content.pieces.push(options.store(event.data));
+          break;
+        case 'entryEnd':
+          if (current !== undefined) options.take(current.entry, current.original);
+          break;
+        case 'end':
+          this.hasEnd = true;
+      }
+    }
+  }
+
+  private open({ path, size, type, linkpath }: EntryData): OpenEntry | undefined {
+    if (this.packages.isRepeated(path)) {
+      this.options.skip();
+      return undefined;
+    }
+    const names = namesOf(path);
+    const isWanted = size <= this.options.fileBytesMax && !names.includes('node_modules');
+    const content = new TarContent(isWanted);
+    const entry = withoutPackages({ names, kind: KINDS[type] ?? 'link', size, read: content.read });
+    const original = type === 'Link' && isWanted ? namesOf(linkpath ?? '') : undefined;
+    return { entry, content, original };
+  }
 }
 
-/** It is a class of its own, so that an entry does not keep the streams of the parser alive. */
+interface OpenEntry {
+  readonly entry: ArchiveEntry;
+  readonly content: TarContent;
+  readonly original: readonly string[] | undefined;
+}
+
+/** It is a class of its own, so that an entry does not keep the parser and its buffers alive. */
 class TarContent {
   readonly pieces: StoredBytes[] = [];
 
-  constructor(private readonly isStored: boolean) {}
+  constructor(readonly isStored: boolean) {}
 
   readonly read = (lengthMin = Infinity): Promise<Uint8Array> => {
     if (!this.isStored) return Promise.reject(new Unreadable('It is too large.'));
