@@ -28,7 +28,7 @@ function* prefixes(done: RecordedBatch[], left: RecordedBatch[]): Generator<Reco
     yield* prefixes([...done, batch], left.toSpliced(left.indexOf(batch), 1));
 }
 
-test('a recovered content is accepted exactly if a prefix with all durable batches results in it', () => {
+test('a recovered content is accepted exactly if a prefix with all durable batches results in it', async () => {
   const contents = fc.array(fc.constantFrom(...VALUES), { minLength: KEYS.length, maxLength: KEYS.length });
   const property = fc.property(plans, contents, (planned, values) => {
     const history = new BatchHistory();
@@ -47,7 +47,7 @@ test('a recovered content is accepted exactly if a prefix with all durable batch
     if (isPossible) check();
     else throws(check, { message: /^After open/ });
   });
-  fc.assert(property, { seed: 1, numRuns: 3000 });
+  await fc.assert(property, { seed: 1, numRuns: 3000 });
 });
 
 test('a wrong value after open is harm, unless it comes from an invalid batch that was not refused', () => {
