@@ -9,18 +9,16 @@ test('a script gets the licence of each of its packages once, as a comment', () 
 });
 
 test.each([
-  ['esrecurse/esrecurse.js', /Copyright .*Yusuke Suzuki[^]*SUCH DAMAGE/],
+  ['estraverse/estraverse.js', /Copyright .*Yusuke Suzuki[^]*SUCH DAMAGE/],
   ['@bufbuild/protobuf/dist/cjs/wire/varint.js', /Copyright .*Google[^]*SUCH DAMAGE/],
 ])('%s has no licence file, so its own comment is used', (file, notice) => {
   expect(withLicences('', [`node_modules/${file}`])).toMatch(notice);
 });
 
-test.each([
-  ['markdown-it/dist/markdown-it.cjs.js', ['entities', 'markdown-it']],
-  ['tar/dist/commonjs/index.min.js', ['@isaacs/fs-minipass', 'chownr', 'minipass', 'minizlib', 'tar', 'yallist']],
-])('%s is itself a bundle, so the packages in it get their licences, too', (file, names) => {
-  const headings = withLicences('', [`node_modules/${file}`]).match(/(?<=^Licence of ).*(?=:$)/gm)!;
-  expect(headings.flatMap((heading) => heading.split(', ')).sort()).toEqual(names);
+test('markdown-it is itself a bundle, so the packages in it get their licences, too', () => {
+  const script = withLicences('', ['node_modules/markdown-it/dist/markdown-it.cjs.js']);
+  const headings = script.match(/(?<=^Licence of ).*(?=:$)/gm)!;
+  expect(headings.flatMap((heading) => heading.split(', ')).sort()).toEqual(['entities', 'markdown-it']);
 });
 
 test('the name of a licence file may include its kind, as in LICENSE-MIT.txt', () => {
@@ -32,5 +30,5 @@ test("TypeScript's notices about the code of third parties stay with its compile
 });
 
 test('a package whose licence is not found cannot be bundled', () => {
-  expect(() => withLicences('', ['node_modules/esrecurse/package.json'])).toThrow('no licence of');
+  expect(() => withLicences('', ['node_modules/estraverse/package.json'])).toThrow('no licence of');
 });

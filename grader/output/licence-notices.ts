@@ -37,8 +37,8 @@ export function withLicences(script: string, inputs: readonly string[]): string 
 }
 
 /**
- * A file of a package may itself be a bundle, as those of markdown-it and tar are. esbuild does not list the packages
- * in such a file, but its source map does.
+ * A file of a package may itself be a bundle, as that of markdown-it is. esbuild does not list the packages in such a
+ * file, but its source map does.
  *
  * @returns the `package.json` of each of these packages
  */

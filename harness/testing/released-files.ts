@@ -5,7 +5,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 
-import { PackSync, entriesSync } from 'tar';
+import { createSync, entriesSync } from 'tar';
 
 import { assert } from '#kit/assert';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
@@ -71,19 +71,22 @@ export class ReleaseArchive {
 
   /** Replaces the archive with one of the files in the folder `source`. */
   write(source: string): void {
-    const pack = new PackSync({
-      cwd: source,
-      gzip: { level: 9 },
-      portable: true,
-      strict: true,
-      mtime: MODIFIED_AT,
-      // Like git, keep only the executable bit, because the others depend on the umask.
-      onWriteEntry: (entry) => void (entry.mode = entry.mode! & 0o100 ? 0o755 : 0o644),
-    });
     // Hidden files count too, because `class` and `exam` keep their state in them.
-    for (const path of treeFiles(source, '.', { isSkipped: () => false })) pack.add(path);
-    pack.end();
-    writeFileSync(this.file, Buffer.concat([...pack]));
+    const paths = treeFiles(source, '.', { isSkipped: () => false });
+    createSync(
+      {
+        file: this.file,
+        cwd: source,
+        gzip: { level: 9 },
+        portable: true,
+        strict: true,
+        mtime: MODIFIED_AT,
+        // Like git, keep only the executable bit, because the others depend on the umask.
+        onWriteEntry: (entry) => void (entry.mode = entry.mode! & 0o100 ? 0o755 : 0o644),
+      },
+      // A path that begins with `@` would name another archive.
+      paths.map((path) => path.replace(/^@/, './@')),
+    );
     this.cachedFiles = undefined;
   }
 
