@@ -1,17 +1,16 @@
 import * as path from 'node:path';
-import { type Rule, RuleTester } from 'eslint';
-import { parser } from 'typescript-eslint';
+
+import { RuleTester } from 'oxlint/plugins-dev';
 
 import { rules } from './index';
 
-/**
- * Tests a rule with the rule tester of ESLint. oxlint has the same interface for rules, but its own tester needs
- * Node 22. configuration.acceptance.test.ts runs the rules in oxlint.
- */
-export function testRule(name: keyof typeof rules, cases: Parameters<RuleTester['run']>[2]): void {
-  // The rules have the types of typescript-eslint, because those of ESLint lack the syntax of TypeScript.
-  const rule = rules[name] as unknown as Rule.RuleModule;
-  new RuleTester({ languageOptions: { parser, sourceType: 'module' } }).run(name, rule, cases);
+type RunParameters = Parameters<RuleTester['run']>;
+
+/** Tests one rule with oxlint's rule tester. configuration.acceptance.test.ts runs all rules in the program oxlint. */
+export function testRule(name: keyof typeof rules, cases: RunParameters[2]): void {
+  // The rules have the types of typescript-eslint, whose interface oxlint implements.
+  const rule = rules[name] as unknown as RunParameters[1];
+  new RuleTester({ languageOptions: { sourceType: 'module', parserOptions: { lang: 'ts' } } }).run(name, rule, cases);
 }
 
 /** The absolute path of a file in this repository; the file need not exist. */
