@@ -51,7 +51,7 @@ export function requireModule(name: string): unknown {
 
 function compile(path: string, source: string, type: 'commonjs' | 'es6'): string {
   return loadCompiler().transformSync(source, {
-    jsc: { parser: { syntax: 'typescript' }, target: 'es2022', keepClassNames: true },
+    jsc: { parser: { syntax: 'typescript' }, target: 'esnext', keepClassNames: true },
     module: { type },
     filename: path,
     sourceMaps: 'inline',

@@ -38,7 +38,7 @@ module.exports = {
         jsc: {
           parser: { syntax: 'typescript', decorators: true },
           transform: { decoratorVersion: '2023-11' },
-          target: 'es2022',
+          target: 'esnext',
         },
         module: { type: 'commonjs' },
       },

@@ -130,7 +130,8 @@ function transform(file: string, source: string, type: 'commonjs' | 'es6'): Comp
       jsc: {
         parser: { syntax: 'typescript', decorators: true },
         transform: { decoratorVersion: '2023-11' },
-        target: 'es2022',
+        // For an older target, swc would rewrite regular expressions, which a browser runs as they are written.
+        target: 'esnext',
       },
       module: { type },
       filename: file,

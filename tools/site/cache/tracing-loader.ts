@@ -13,7 +13,7 @@ import type { BuildInputs } from '#harness/typescript/build-inputs';
 import { loadCompiler } from '#harness/typescript/load-compiler';
 
 const OPTIONS = {
-  jsc: { parser: { syntax: 'typescript' }, target: 'es2022', keepClassNames: true },
+  jsc: { parser: { syntax: 'typescript' }, target: 'esnext', keepClassNames: true },
   module: { type: 'commonjs', ignoreDynamic: true, lazy: { patterns: ['.'] } },
   swcrc: false,
   configFile: false,
