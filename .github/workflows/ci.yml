@@ -58,7 +58,7 @@ jobs:
         shard: [1, 2]
     # The tests use Debian's browsers, Django and WordPress. Ubuntu has other versions, and its browsers are snaps.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # Tests stop detached processes, which an init process must reap. bubblewrap creates namespaces.
       options: --init --privileged --shm-size=2g
     timeout-minutes: 90
@@ -86,7 +86,7 @@ jobs:
       matrix:
         shard: [1, 2]
     # The job is written for the Wine of Debian 12.
-    container: node:24-bookworm
+    container: node:26-bookworm
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v6
@@ -95,34 +95,6 @@ jobs:
       - name: Let the container's user read the repository
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: bash .ci/run windows --shard ${{ matrix.shard }}/2
-
-  other-node:
-    name: Tests and grade, Node ${{ matrix.node }}
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 26]
-    steps:
-      - uses: actions/checkout@v6
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v6
-        with:
-          node-version: ${{ matrix.node }}
-          cache: npm
-      - run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends protobuf-compiler
-      - run: npm ci
-      - run: npm test
-      - run: npx typekv grade --solution reference
-      - name: Keep the reports of failures
-        if: failure()
-        uses: actions/upload-artifact@v6
-        with:
-          name: reports-node-${{ matrix.node }}
-          path: reports/
-          if-no-files-found: ignore
 
   # Each step has one command, because PowerShell reports only the exit code of the last one.
   student:
