@@ -10,18 +10,16 @@ const ROOT = path.dirname(__dirname);
 /** An uncaught error would give the exit code 1, which means that points were lost. */
 const INTERNAL_ERROR = 3;
 
-if (checkNode()) start(process.argv.slice(2));
-else process.exitCode = INTERNAL_ERROR;
+/** The same version as in `engines` of package.json. */
+const NODE_MAJOR_MIN = 26;
 
-/** Prints a message unless `engines` of package.json has this Node. Returns whether TypeKV can run nevertheless. */
-function checkNode() {
-  const version = process.versions.node;
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  if (major >= 24 || (major === 22 && minor >= 13) || (major === 20 && minor >= 19)) return true;
-  const canRun = major === 23 || (major === 22 && minor >= 2);
-  const problem = canRun ? 'is not tested with' : 'does not run with';
-  console.error(`TypeKV ${problem} Node ${version}: install Node 24 or later from https://nodejs.org.`);
-  return canRun;
+const nodeVersion = process.versions.node;
+if (Number.parseInt(nodeVersion) >= NODE_MAJOR_MIN) {
+  start(process.argv.slice(2));
+} else {
+  const cure = `install Node ${NODE_MAJOR_MIN} or later from https://nodejs.org`;
+  console.error(`TypeKV does not run with Node ${nodeVersion}: ${cure}.`);
+  process.exitCode = INTERNAL_ERROR;
 }
 
 /** @param {string[]} words */

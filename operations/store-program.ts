@@ -21,7 +21,7 @@ const FIRST_PARTS = ['lab1', 'lab2a', 'lab2b'];
 /** The parts that a cluster with more than one region needs, in addition to the earlier parts. */
 const REGION_PARTS = ['lab3a', 'lab3b', 'lab3c'];
 
-/** The default of Node 20. That of Node 24 takes about 100 MB more, and makes a store no faster. */
+/** Node's default takes about 100 MB more, and makes a store no faster. */
 const YOUNG_HEAP = '--max-semi-space-size=16';
 
 /**

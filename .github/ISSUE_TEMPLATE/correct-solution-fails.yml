@@ -54,7 +54,7 @@ body:
     attributes:
       label: Node version
       description: The output of `node --version`.
-      placeholder: v20.20.2
+      placeholder: v26.15.1
     validations:
       required: true
   - type: input

@@ -15,7 +15,7 @@ const { cachedBundle } = require('./cached-bundles.js');
 const OPTIONS = {
   bundle: true,
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   format: 'cjs',
   keepNames: true,
   minifyWhitespace: true,

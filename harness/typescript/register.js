@@ -5,6 +5,7 @@
  */
 const { createHash } = require('node:crypto');
 const { readFileSync } = require('node:fs');
+const { enableCompileCache, flushCompileCache } = require('node:module');
 const path = require('node:path');
 
 const { install } = require('@cspotcode/source-map-support');
@@ -13,23 +14,19 @@ const { readKeyedText, writeKeyedText } = require('./cache-file.js');
 const { loadCompiler, runCompiler } = require('./load-compiler.js');
 const { plainExports } = require('./plain-exports.js');
 
-/** @typedef {{ enableCompileCache?: (folder: string) => void, flushCompileCache?: () => void }} CompileCache */
 /** @typedef {NodeJS.Module & { _compile(code: string, file: string, format: string): void }} LoadingModule */
 
 const ROOT = path.join(__dirname, '..', '..');
 const FOLDER = path.join(ROOT, '.cache', 'compiled');
 
-// Node 22 and later can cache bytecode, too. Flush that cache as soon as the program is loaded, because workers are
-// killed and never exit normally.
-const { enableCompileCache, flushCompileCache } = /** @type {CompileCache} */ (require('node:module'));
-if (enableCompileCache !== undefined) {
-  enableCompileCache(path.join(ROOT, '.cache', 'bytecode'));
-  setImmediate(() => flushCompileCache?.()).unref();
-}
+// Node caches bytecode, too. Flush that cache as soon as the program is loaded, because workers are killed and never
+// exit normally.
+enableCompileCache(path.join(ROOT, '.cache', 'bytecode'));
+setImmediate(flushCompileCache).unref();
 
 /** @type {import('@swc/core').Options} */
 const OPTIONS = {
-  jsc: { parser: { syntax: 'typescript' }, target: 'es2022', keepClassNames: true },
+  jsc: { parser: { syntax: 'typescript' }, target: 'esnext', keepClassNames: true },
   // Keep `import()` untransformed, because it loads packages that are ES modules.
   module: { type: 'commonjs', ignoreDynamic: true },
   sourceMaps: 'inline',

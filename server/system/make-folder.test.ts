@@ -20,7 +20,6 @@ test('a file in the way is an error', () => {
   expect(() => makeFolder(join(home, 'file', 'below'))).toThrow(/EEXIST|ENOTDIR/);
 });
 
-// Under /proc, the recursive mkdir of Node 20 retries forever.
 (existsSync('/proc/self') ? test : test.skip)('a folder that cannot be created is an error', () => {
   expect(() => makeFolder('/proc/x')).toThrow('ENOENT');
   expect(() => makeFolder('/proc/x/y')).toThrow('ENOENT');

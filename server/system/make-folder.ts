@@ -2,24 +2,14 @@ import { mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /**
- * Creates a folder and its parents, unless they exist. It replaces Node's recursive `mkdirSync`, which hangs inside a
- * folder in which no folder can be created, such as `/proc`.
+ * Creates a folder and its parents, unless they exist.
  *
  * @param mode the permissions of the folder itself. Its parents get the usual ones
  * @throws Error of the file system
  */
 export function makeFolder(folder: string, mode?: number): void {
-  if (isFolder(folder)) return;
-  const parent = dirname(folder);
-  if (parent !== folder) makeFolder(parent);
-  try {
-    mkdirSync(folder, { mode });
-  } catch (error) {
-    // Another process may have created it.
-    if (!isFolder(folder)) throw error;
-  }
-}
-
-function isFolder(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+  // On Windows, `mkdirSync` fails for the root of a drive, although it exists.
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory()) return;
+  if (mode !== undefined) makeFolder(dirname(folder));
+  mkdirSync(folder, { recursive: true, mode });
 }

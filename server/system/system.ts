@@ -5,7 +5,7 @@
  * Windows has no signals and no process groups. There, Node terminates a process for every signal that it knows, and
  * throws for the others.
  *
- * This code has never run on real Windows or macOS. Node 20 for Windows has run the main commands under Wine 8, without
+ * This code has never run on real Windows or macOS. Node for Windows has run the main commands under Wine 8, without
  * Ctrl-C and on a file system of Linux. The workflow's job for both systems has never run either.
  */
 import { type ChildProcess, spawn } from 'node:child_process';

@@ -52,14 +52,9 @@ function expectSentence({ status, stderr }: Ended, cause: string, cure = REINSTA
   expect(stderr).toContain(cure);
 }
 
-test.each(['18.20.8', '20.18.3', '21.7.3', '22.1.0'])('Node %s is refused', async (version) =>
-  expectSentence(await runWithNode(version), version, 'install Node 24'),
+test.each(['20.20.2', '24.21.0', '25.9.0'])('Node %s is refused', async (version) =>
+  expectSentence(await runWithNode(version), version, 'install Node 26'),
 );
-
-test.each(['22.12.0', '23.11.1'])('Node %s runs with a warning', async (version) => {
-  const { status, stderr } = await runWithNode(version);
-  expect([status, stderr]).toEqual([EXIT.pass, expect.stringContaining(`not tested with Node ${version}`)]);
-});
 
 test('each Node that package.json names runs without a warning', async () => {
   const { engines } = JSON.parse(readFileSync(join(copy, 'package.json'), 'utf8')) as { engines: { node: string } };

@@ -221,7 +221,8 @@ test.each<[string, string, string?]>([
     'objects are printed as in Node',
     `const vote = new (class Vote { term = 1; })();
      const text = format('%% %d %s %o', 1, { a: {} }, vote, new Set([2]));
-     assert.equal(text, '% 1 { a: {} } Vote { term: 1 } Set(1) { 2 }');`,
+     assert.equal(text, '% 1 { a: {} } Vote { term: 1 } Set(1) { 2 }');
+     assert.match(format('%o', { error: new (class Lost extends Error {})('no quorum') }), /no quorum/);`,
     "import { format } from 'util';",
   ],
   ['globalThis takes a property', '(globalThis as { isVerbose?: boolean }).isVerbose = false;'],
@@ -296,13 +297,10 @@ test('a call of the clock that never runs costs no points', async () => {
   expect(await grade(running('if (storage === undefined) Date.now();'))).toBeUndefined();
 });
 
-test.each(['/(?i:a)/;', '/(?<a>x)|(?<a>y)/;', 'await 1;'])(
-  '%s is refused with its line on every Node',
-  async (code) => {
-    const solution = running('', `\n${code}`);
-    expect(await grade(solution)).toMatch(/^own.ts does not compile:\nown.ts:2: .*A solution cannot use/);
-  },
-);
+test.each(['/(?i:a)/;', '/(?<a>x)|(?<a>y)/;', 'await 1;'])('%s is refused with its line', async (code) => {
+  const solution = running('', `\n${code}`);
+  expect(await grade(solution)).toMatch(/^own.ts does not compile:\nown.ts:2: .*A solution cannot use/);
+});
 
 test('a solution sees the variable DEBUG, and no other', async () => {
   process.env = { ...process.env, DEBUG: 'raft' };

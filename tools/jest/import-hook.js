@@ -5,10 +5,7 @@ const { fileURLToPath, pathToFileURL } = require('node:url');
 /**
  * Node's `load` hook. jest-light-runner loads a test file with `import()`, but our TypeScript is CommonJS. So the file
  * is replaced with a module that requires it.
- * @template Loaded
- * @param {string} url
- * @param {import('node:module').LoadHookContext} context
- * @param {(url: string, context: import('node:module').LoadHookContext) => Loaded} nextLoad
+ * @type {import('node:module').LoadHookSync}
  */
 exports.load = function load(url, context, nextLoad) {
   // The runner appends a query to the URL.

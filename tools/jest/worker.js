@@ -5,9 +5,8 @@
  * An uncaught error or an unhandled rejection ends the process, as in any program, and so fails the current file.
  */
 const { once } = require('node:events');
-const nodeModule = require('node:module');
+const { registerHooks } = require('node:module');
 const { relative } = require('node:path');
-const { pathToFileURL } = require('node:url');
 const { inspect } = require('node:util');
 
 require('#harness/typescript/register');
@@ -31,10 +30,7 @@ Error.stackTraceLimit = 100;
 process.env.TYPEKV_STRICT = '1';
 
 useCondition('reference');
-// Node 20 lacks this function.
-const { registerHooks } = /** @type {{ registerHooks?: (hooks: { load: typeof load }) => void }} */ (nodeModule);
-if (registerHooks === undefined) nodeModule.register('./import-hook.js', pathToFileURL(__filename));
-else registerHooks({ load });
+registerHooks({ load });
 
 process.once('disconnect', () => process.exit());
 process.on('message', async (/** @type {Task} */ task) => {

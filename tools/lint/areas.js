@@ -6,7 +6,7 @@
  * The map covers only imports with a literal name. Commands and suites are loaded by computed names.
  */
 
-/** @import { IForbiddenRuleType } from 'dependency-cruiser' with { 'resolution-mode': 'import' } */
+/** @import { IForbiddenRuleType } from 'dependency-cruiser' */
 
 /**
  * @typedef {object} Area

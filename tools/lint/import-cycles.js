@@ -1,6 +1,6 @@
 'use strict';
 
-/** @import { IConfiguration, IForbiddenRuleType } from 'dependency-cruiser' with { 'resolution-mode': 'import' } */
+/** @import { IConfiguration, IForbiddenRuleType } from 'dependency-cruiser' */
 
 const { areaRules } = require('./areas');
 const { partRules } = require('./parts');

@@ -1,7 +1,7 @@
 'use strict';
 /** The imports between the framework in `grader/` and the parts in `grader/parts/`. */
 
-/** @import { IForbiddenRuleType } from 'dependency-cruiser' with { 'resolution-mode': 'import' } */
+/** @import { IForbiddenRuleType } from 'dependency-cruiser' */
 
 const { files } = require('../../package.json');
 

@@ -6,7 +6,7 @@
  * importers always ends at an entry point, or in `browser/`, whose programs are shipped as bundles.
  */
 
-/** @import { IForbiddenRuleType } from 'dependency-cruiser' with { 'resolution-mode': 'import' } */
+/** @import { IForbiddenRuleType } from 'dependency-cruiser' */
 
 const { OUTSIDE_THE_PRODUCT } = require('./areas');
 

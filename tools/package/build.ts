@@ -33,7 +33,7 @@ export const CLIENT_MODULE = 'server/connect/connect';
 export const FOR_NODE = {
   absWorkingDir: ROOT,
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   format: 'cjs',
   keepNames: true,
 } satisfies BuildOptions;

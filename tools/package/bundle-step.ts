@@ -25,7 +25,7 @@ export async function bundleStep(step: AutograderStep): Promise<Uint8Array> {
     absWorkingDir: PROJECT_ROOT,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     minifyWhitespace: true,
     write: false,
     metafile: true,

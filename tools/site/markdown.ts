@@ -1,4 +1,5 @@
 import MarkdownIt from 'markdown-it';
+import anchor from 'markdown-it-anchor';
 
 import type { PageEdition } from '#cli/docs/edition-page';
 import { EDITION } from '#grader/catalogue/course';
@@ -19,7 +20,7 @@ export type Highlighter = (markdown: Markdown) => void;
 
 /** Highlights code in the colours of the editor: TypeScript with the editor's parser, other languages with shiki. */
 export async function codeHighlighter(generators: Generators): Promise<Highlighter> {
-  // An ESM-only package. CommonJS can import it only this way.
+  // Only highlighting needs this large package, so it is loaded late.
   const { default: shiki } = await import('@shikijs/markdown-it');
   // With a time limit, shiki leaves the rest of a line without colours on a busy machine. The plugin passes the option
   // on, although its type does not have it.
@@ -40,13 +41,11 @@ export async function codeHighlighter(generators: Generators): Promise<Highlight
 }
 
 /** The Markdown of the course's pages. Raw HTML is shown as text, except for the markers of `marked-blocks.ts`. */
-export async function makeMarkdown(
+export function makeMarkdown(
   highlight: Highlighter,
   edition: PageEdition = thisEdition(EDITION),
   generators = UNCACHED,
-): Promise<Markdown> {
-  // Use a dynamic import, because the package's type declarations describe an ES module.
-  const { default: anchor } = await import('markdown-it-anchor');
+): Markdown {
   const markdown = new MarkdownIt({ html: false });
   const permalink = anchor.permalink.headerLink({ safariReaderFix: true });
   // The cast is needed because markdown-it and markdown-it-anchor declare different types for the same tokens.

@@ -39,7 +39,7 @@ export interface ReadOptions {
 
 export async function readDocuments(options: ReadOptions): Promise<Library> {
   const { root, navigation, highlight, edition, generators = UNCACHED } = options;
-  const markdown = await makeMarkdown(highlight, edition, generators);
+  const markdown = makeMarkdown(highlight, edition, generators);
   const found = findDocuments(root, navigation, edition);
   const alsoChecked = CHECKED_ONLY.filter((file) => edition.kind === 'checkout' && existsSync(join(root, file)));
   const read = (file: string): Document =>

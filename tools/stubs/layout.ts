@@ -27,7 +27,7 @@ interface Block {
 
 /** Formats the code of a source file and wraps its comments, both at 80 columns. */
 export async function laidOut(source: string): Promise<string> {
-  // An ESM-only package. CommonJS can import it only this way.
+  // Loaded late, because jest's sandbox cannot load this ES module.
   const { format } = await import('oxfmt');
   const { code, errors } = await format('stub.ts', source, { printWidth: COLUMNS, singleQuote: true });
   assert(errors.length === 0, `the formatter refuses the code: ${errors[0]?.message}`);

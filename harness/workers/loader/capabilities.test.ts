@@ -62,7 +62,6 @@ test.each([
   ['(0, eval)("1")', 'eval', 'write the code in a file of the part'],
   ['Function("return 1")()', 'Function', 'write the code in a file of the part, and test for a function with typeof'],
   ['global', 'global', 'use globalThis'],
-  // Node 20 has no `WebSocket`, but the name must be refused there, too.
   ['typeof WebSocket', 'WebSocket', INTERFACES],
 ])('%s is refused when the file is compiled, with its line and what to use instead', (expression, what, instead) => {
   const { evaluate } = solution();

@@ -30,7 +30,7 @@ export const MODULE_PARAMETERS = ['exports', 'require', 'module'] as const;
 const AVAILABLE: ReadonlySet<string> = new Set([...ALLOWED_GLOBALS, ...CAPABILITY_NAMES, ...MODULE_PARAMETERS]);
 
 /**
- * Forbidden globals that some browsers or versions of Node lack. They are listed so that a solution gets the same
+ * Forbidden globals that Node or some browsers lack. They are listed so that a solution gets the same
  * result everywhere.
  */
 const REFUSED_EVERYWHERE: ReadonlySet<string> = new Set([

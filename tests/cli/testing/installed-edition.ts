@@ -23,8 +23,7 @@ const project = student.folder('my-kv');
  */
 export const STUDENT = { student, project, home: join(project.path, 'node_modules', 'typekv') } as const;
 
-/** npm 12 needs Node 22.22 or later. */
-const NEWEST_NPM = Number.parseInt(process.versions.node) >= 24 ? 'npm@12' : 'npm@11';
+const NEWEST_NPM = 'npm@12';
 
 /** Packs the edition with the sample course and without guesses, and makes the project, both with the newest npm. */
 export async function installEdition(): Promise<void> {

@@ -43,8 +43,7 @@ function printFor(placeholder: string, value: unknown): string | undefined {
     return inspect(value, { depth: 0 });
   if (placeholder !== '%o') return undefined;
   const text = formatWithOptions(PRINTED_BY_NODE, '%o', value);
-  // An older Node shows the text of an error only among its hidden fields.
-  return text.includes('[isPrototypeOf]') && !text.includes('[stack]') ? inspect(value, { depth: 4 }) : text;
+  return text.includes('[isPrototypeOf]') ? inspect(value, { depth: 4 }) : text;
 }
 
 /** Like `inspect`, but it opens nested objects down to their bytes, unless the options have a depth. */
