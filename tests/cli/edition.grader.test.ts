@@ -414,7 +414,7 @@ describe('a project with a complete solution', () => {
       const script = await project.run('npx ts-node scripts/module.ts');
       const grade = await project.run('npx typekv grade lab1 --seeds 1');
       for (const { stderr } of [script, grade]) expect(stderr).toContain('Remove "type": "module"');
-      expect(grade.stdout).toContain('100 of 100 points');
+      expect(grade.stdout).toContain('105 of 105 points');
     } finally {
       project.write('package.json', original);
       rmSync(join(project.path, 'scripts', 'module.ts'));

@@ -20,12 +20,9 @@ import { SECRET, sampleLab, writeCourse } from '#teach/own-tests/testing/sample-
 
 import { UserFolder } from './testing/user-folder';
 
-const MARKERS = {
-  labs: 'labs-marker-7c2d',
-  reference: 'reference-marker-91ab',
-  ownLab: SECRET,
-  part: 'part-marker-5e3f',
-};
+/** A marker must not occur in this file, because a page links to it, and so the site shows it. */
+const markerOf = (kind: string): string => `${kind}-marker-7c2d`;
+const MARKERS = { labs: markerOf('labs'), reference: markerOf('reference'), ownLab: SECRET, part: markerOf('part') };
 
 const PART = 'grader/parts/lab3b';
 const PUBLIC_FILES = ['contracts/planted.ts', 'costs/planted.ts', 'tests/planted.ts'];
