@@ -175,7 +175,7 @@ function isWrittenOut(value: ts.Expression): boolean {
 }
 
 /** `raftState` for `peer.raftState`, and `propose` for `raft.propose(data)`. */
-function lastName(node: ts.Expression): string {
+export function lastName(node: ts.Expression): string {
   if (ts.isPropertyAccessExpression(node)) return node.name.text;
   if (ts.isCallExpression(node) || ts.isNonNullExpression(node)) return lastName(node.expression);
   return ts.isIdentifier(node) ? node.text : 'value';

@@ -1,5 +1,5 @@
 /**
- * The four families of generated mutants. Each turns a copy, or the read of a setting, into changes of the code.
+ * The four families of generated mutants that change data. Each turns a copy, or the read of a setting, into changes of the code.
  *
  * - `drop`: a copied field is absent, or has the zero value of its type.
  * - `cut`: bytes are zero after the 32nd, a number keeps 32 bits, a bigint goes through `Number`, and a list keeps its
@@ -19,7 +19,8 @@ import { raftConfigWithDefaults } from '#kit/raft/config';
 import { type Copy, type Shape, copiesIn, shapeOf } from './copies';
 
 export interface FamilyChange {
-  readonly family: 'drop' | 'cut' | 'fix' | 'reuse';
+  /** The last three are in `thresholds.ts`. */
+  readonly family: 'drop' | 'cut' | 'fix' | 'reuse' | 'stop' | 'skip' | 'giveUp';
   /** The type of the copy that is cut. */
   readonly shape?: Shape;
   /** The field or setting that is changed. */
@@ -49,6 +50,12 @@ const HELPERS: Readonly<Record<string, string>> = {
     if (bytes === undefined || bytes.length > scratch.length) return bytes;
     scratch.set(bytes);
     return scratch.subarray(0, bytes.length);
+  }`,
+  pushAtMost: `const pushCounts = new WeakMap();
+  function pushAtMost(times, sender, message) {
+    const counts = pushCounts.get(sender) ?? new Map();
+    pushCounts.set(sender, counts.set(message.to, (counts.get(message.to) ?? 0) + 1));
+    if (counts.get(message.to) <= times) sender.messages.push(message);
   }`,
 };
 

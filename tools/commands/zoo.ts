@@ -61,7 +61,7 @@ export function define(command: Command): Action {
   command
     .argument('[parts...]', 'labs or parts, or production (default: all)')
     .addOption(
-      new Option('--generated', 'grade the mutants that are generated from the reference of labs 1 to 4').conflicts([
+      new Option('--generated', 'grade the mutants that are generated from the reference of labs 1 to 6').conflicts([
         'update',
         'shrink',
         'import',

@@ -8,10 +8,11 @@ import ts from 'typescript';
 
 import { applyEdits } from '#grader/mutants/edits';
 import { referenceFiles } from '#grader/mutants/inject-mutant';
-import { COURSE_PARTS } from '#kit/parts';
+import { PADDING_MAX } from '#harness/scenario/padding';
 
-import { generateMutants } from './generate';
+import { MUTATED_PARTS, generateMutants } from './generate';
 import { harmlessProblems, readHarmless } from './harmless';
+import { thresholdOf } from './tested-sizes';
 
 const PATH = 'reference/lab4a/sample.ts';
 
@@ -40,6 +41,17 @@ export function encode(byte: number) {
 }
 export function split(key: Uint8Array) {
   return { end: key, start: key };
+}
+export function countOdd(items: number[]) {
+  let count = 0;
+  for (const item of items) if (item % 2 === 1) count++;
+  return count;
+}
+export function hasOdd(items: number[]) {
+  return items.some((item) => item % 2 === 1);
+}
+export function ping(state: { messages: object[] }, to: number) {
+  state.messages.push({ to });
 }
 `;
 
@@ -107,16 +119,43 @@ test('a second call overwrites the bytes that the first has produced', () => {
   expect([encode(1), encode(2)]).toEqual([{ value: Uint8Array.of(2) }, { value: Uint8Array.of(2) }]);
 });
 
+describe('a mutant with a threshold is right up to N, which is below the tested size', () => {
+  const ones = (length: number): number[] => Array<number>(length).fill(1);
+  const limitOf = (inside: string, family: 'stop' | 'skip'): number => thresholdOf('lab4a', inside, family, 'items')!;
+
+  test('a loop stops after N rounds', () => {
+    const [countOdd, limit] = [load('countOdd-stop-items'), limitOf('countOdd', 'stop')];
+    expect([limit, limit + 1, PADDING_MAX].map((length) => countOdd(ones(length)))).toEqual([limit, limit, limit]);
+  });
+
+  test('a method of a list sees only N items', () => {
+    const [hasOdd, limit] = [load('hasOdd-stop-items'), limitOf('hasOdd', 'stop')];
+    expect([limit - 1, limit].map((zeros) => hasOdd([...Array<number>(zeros).fill(0), 1]))).toEqual([true, false]);
+  });
+
+  test('a loop over more than N items skips its check', () => {
+    const [countOdd, limit] = [load('countOdd-skip-items'), limitOf('countOdd', 'skip')];
+    expect([limit, limit + 1].map((length) => countOdd(ones(length)))).toEqual([limit, 0]);
+  });
+
+  test('a node gives up on one receiver after N messages, and still sends to another', () => {
+    const [ping, state] = [load('ping-giveUp-message'), { messages: [] }];
+    for (const to of [...ones(200), 2]) ping(state, to);
+    const limit = thresholdOf('lab4a', 'ping', 'giveUp', 'message')!;
+    expect(state.messages).toEqual([...ones(limit), 2].map((to) => ({ to })));
+  });
+});
+
 test('a new function changes no name of the others', () => {
   const more = generateFrom(`function first(key: Uint8Array) {\n  return { key };\n}\n${SAMPLE}`);
   expect(more.filter((each) => each.function !== 'first').map(({ id }) => id)).toEqual(samples.map(({ id }) => id));
 });
 
 describe('the mutants of the reference', () => {
-  const mutants = generateMutants(COURSE_PARTS);
+  const mutants = generateMutants(MUTATED_PARTS);
 
   test('each name that is listed as harmless is generated, and has a reason', () => {
-    expect(harmlessProblems(readHarmless(COURSE_PARTS), mutants)).toEqual([]);
+    expect(harmlessProblems(readHarmless(MUTATED_PARTS), mutants)).toEqual([]);
   });
 
   test('each has an id of its own, applies, and has no syntax error', () => {
@@ -140,6 +179,9 @@ describe('the mutants of the reference', () => {
         'lab4b/kvGet-cut-value',
         'lab4b/prewriteKey-cut-primary',
         'lab4b/prewriteKey-cut-putValue.value',
+        'lab2c/applyCompactLog-stop-loop',
+        'lab4b/kvCommit-skip-keys',
+        'lab5a/startPreVote-giveUp-MsgPreVote',
       ]),
     );
   });

@@ -11,9 +11,15 @@ import type { Files } from '#grader/mutants/files';
 import { referenceFiles } from '#grader/mutants/inject-mutant';
 import { type Mutant, partWith } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
-import { COURSE_PARTS, type Part } from '#kit/parts';
+import { PARTS, type Part } from '#kit/parts';
 import { withSlashes } from '#server/system/paths';
 import { type FamilyChange, familyChanges, helpersOf, replacementOf } from '#teach/mutation-operators/families';
+import { thresholdChanges } from '#teach/mutation-operators/thresholds';
+
+import { thresholdOf } from './tested-sizes';
+
+/** In lab 7 students choose the design, so the reference says little about their mistakes. */
+export const MUTATED_PARTS: readonly Part[] = PARTS.filter(({ entryPoints }) => entryPoints === undefined);
 
 /** Its `part` is the name of a part, also if several parts share the folder. */
 export interface GeneratedMutant extends Mutant {
@@ -26,7 +32,8 @@ const LOG_FUNCTIONS_OF_LAB2AA: readonly string[] = ['lastIndex', 'lastTerm', 'te
 
 /**
  * The mutants of some parts, in the order of the code. A name has the form `function-family-field`. If a function
- * copies several fields of the same name, the later ones get `-2`, `-3` and so on.
+ * copies several fields of the same name, the later ones get `-2`, `-3` and so on. The optional labs get
+ * only the mutants with thresholds.
  */
 export function generateMutants(
   parts: readonly Pick<Part, 'name' | 'folder'>[],
@@ -39,9 +46,13 @@ export function generateMutants(
   const counts = new Map<string, number>();
   return paths.flatMap((path) =>
     functionsIn(program.getSourceFile(absolute(path))!).flatMap((inside) => {
-      const part = ownerOf(path, inside.name);
+      const { name: part, optional } = ownerOf(path, inside.name);
       if (!parts.some(({ name }) => name === part)) return [];
-      return familyChanges(checker, inside.node).map((change): GeneratedMutant => {
+      const changes = [
+        ...(optional === true ? [] : familyChanges(checker, inside.node)),
+        ...thresholdChanges(checker, inside.node, (family, label) => thresholdOf(part, inside.name, family, label)),
+      ];
+      return changes.map((change): GeneratedMutant => {
         const plain = `${inside.name}-${change.family}-${change.label}`;
         const count = (counts.get(`${part}/${plain}`) ?? 0) + 1;
         counts.set(`${part}/${plain}`, count);
@@ -60,11 +71,12 @@ export function generateMutants(
   );
 }
 
-function ownerOf(path: string, functionName: string): string {
-  if (path === 'reference/lab2a/log.ts' && !LOG_FUNCTIONS_OF_LAB2AA.includes(functionName)) return 'lab2ab';
+function ownerOf(path: string, functionName: string): Part {
+  if (path === 'reference/lab2a/log.ts' && !LOG_FUNCTIONS_OF_LAB2AA.includes(functionName))
+    return PARTS.find(({ name }) => name === 'lab2ab')!;
   const owns = ({ folder, files }: Part): boolean =>
     folder === partWith(path) && (files?.includes(basename(path)) ?? true);
-  return COURSE_PARTS.find(owns)!.name;
+  return PARTS.find(owns)!;
 }
 
 function edit(path: string, ofFamily: FamilyChange): Pick<GeneratedMutant, 'change' | 'edits'> {

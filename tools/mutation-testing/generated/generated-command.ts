@@ -2,12 +2,13 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { printError } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
+import { UsageError } from '#grader/usage-error';
 import { evenSample } from '#tools/mutation-testing/explanations/choose-mutants';
 import { printAll } from '#tools/mutation-testing/print-all';
-import { courseParts, selectMutants, selectSuites } from '#tools/mutation-testing/select-mutants';
+import { selectMutants, selectSuites } from '#tools/mutation-testing/select-mutants';
 import { type Shard, takeShard } from '#tools/mutation-testing/shard';
 
-import { generateMutants } from './generate';
+import { MUTATED_PARTS, generateMutants } from './generate';
 import { harmlessProblems, readHarmless } from './harmless';
 import { isUnexpected, killGenerated, printGenerated, printGeneratedResult } from './kill-generated';
 
@@ -27,9 +28,12 @@ export interface GradingFlags {
 export async function gradeGenerated(parts: readonly string[], flags: GradingFlags): Promise<ExitCode> {
   const { bug, sample, shard, all = false, quick = false, workers } = flags;
   checkWritable(flags);
-  const names = courseParts(parts, '--generated mutates');
-  showProgress('Generating the mutants');
+  const mutated = MUTATED_PARTS.map(({ name }) => name);
+  const names = parts.length > 0 ? parts : mutated;
   const suites = selectSuites(names);
+  const other = suites.find(({ name }) => !mutated.includes(name));
+  if (other !== undefined) throw new UsageError(`--generated mutates only labs 1 to 6, not ${other.name}.`);
+  showProgress('Generating the mutants');
   const [mutants, harmless] = [generateMutants(suites), readHarmless(suites)];
   const selected = selectMutants(names, bug, mutants);
   const due = selected.filter(({ id }) => all || !harmless.some((listed) => listed.id === id));

@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 
 import type { PlannedTest } from '#grader/run/plan/plan';
 import { chunksOf } from '#grader/run/plan/seed-order';
-import { COURSE_PARTS } from '#kit/parts';
+import { PARTS } from '#kit/parts';
 import type { ZooResult } from '#tools/mutation-testing/kill-mutant';
 import { type KillAllOptions, killMutants } from '#tools/mutation-testing/kill-mutants';
 import { printZooResult } from '#tools/mutation-testing/print-zoo';
@@ -90,9 +90,7 @@ export function printGeneratedResult(result: GeneratedResult): string {
   const marked = (mark: string, text: string): string => `${mark} ${text.trim().replace(/\s+/g, ' ')}`;
   const lines = [`${change.file}:${change.line}`, marked('-', change.before), marked('+', change.after)];
   if (result.caught)
-    lines.push(
-      `It is listed as harmless. Remove it from ${harmlessFile(COURSE_PARTS.find(({ name }) => name === part)!)}.`,
-    );
+    lines.push(`It is listed as harmless. Remove it from ${harmlessFile(PARTS.find(({ name }) => name === part)!)}.`);
   return printZooResult(result) + lines.map((line) => `          ${line}\n`).join('');
 }
 

@@ -1,0 +1,37 @@
+/** Draws the thresholds of generated mutants, below the sizes that the tests of a part are meant to reach. */
+import { EDITION } from '#grader/catalogue/course';
+import { settingsOf } from '#grader/catalogue/graded-test';
+import { testsOf } from '#grader/catalogue/suites';
+import { PADDING } from '#harness/scenario/padding';
+import { hashText } from '#harness/trace/hash';
+import type { FamilyChange } from '#teach/mutation-operators/families';
+
+/** Constants, and lists of the members of a group. They have a few items in every cluster. */
+const SHORT_LIST = /^(?:[A-Z_]+|members(?:Of)?|others|peers|progress|group|ids|answers)$/;
+
+/** How often a message gets lost in a long failure. */
+const REPEATED_FAILURES = 200;
+
+/** The inputs that are shorter in every cluster than the largest padding of their part, by `part/function-label`. */
+const SHORTER_INPUTS: readonly (readonly [name: RegExp, size: number])[] = [];
+
+/** A number from a sixteenth to a half of the tested size, on a logarithmic scale. It depends only on the names. */
+export function thresholdOf(
+  part: string,
+  inside: string,
+  family: FamilyChange['family'],
+  label: string,
+): number | undefined {
+  if (SHORT_LIST.test(label)) return undefined;
+  const name = `${part}/${inside}-${label}`;
+  const shorter = SHORTER_INPUTS.find(([pattern]) => pattern.test(name))?.[1];
+  const size = family === 'giveUp' ? REPEATED_FAILURES : (shorter ?? largestPadding(part));
+  const fraction = (Math.abs(hashText(`${name}-${family}`)) % 1000) / 1000;
+  return Math.ceil(size / 2 ** (1 + 3 * fraction));
+}
+
+function largestPadding(name: string): number {
+  const settings = testsOf({ name }, EDITION).flatMap(settingsOf);
+  const amounts = settings.filter((setting) => setting.name === PADDING.name).flatMap(({ values }) => values);
+  return Math.max(...(amounts.length > 0 ? amounts : PADDING.values).map(Number));
+}
