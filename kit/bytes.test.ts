@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { bytesOf, compareBytes, concatBytes, copyBytes, EMPTY_BYTES, equalBytes, printBytes, toHex } from './bytes';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { composeTimestamp, decomposeTimestamp, printTimestamp } from './timestamp';
 
 const parts = fc.record({ physicalMs: fc.nat({ max: 2 ** 46 - 1 }), logical: fc.nat({ max: 2 ** 18 - 1 }) });

@@ -2,7 +2,7 @@
  * Goal: a scan reads neither old versions nor much more than it has announced, and its result stays the same. Method:
  * the reference's scan on a table in front of a disk that counts its reads.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { boundedScan, plainScan } from '#cluster/transactions/bounded-scan';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';

@@ -1,6 +1,6 @@
 import { deepEqual, ok } from 'node:assert/strict';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { bytesOf, textOf } from '#kit/bytes';
 import type { Engine, EngineIterator, EngineSnapshot, WriteOperation } from '#kit/engine';

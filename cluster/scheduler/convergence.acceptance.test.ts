@@ -2,7 +2,7 @@
  * Goal: from any start, the orders of the scheduler lead to a balanced cluster, and then there are no more orders.
  * Method: a model of the cluster, without Raft, executes them. Random regions report in random order.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { confStateOf } from '#kit/store/roles';
 

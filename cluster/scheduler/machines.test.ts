@@ -2,7 +2,7 @@
  * Goal: replicas end up on as many machines as possible, and then nothing moves. Method: a model of the cluster
  * executes the orders of the coordinator.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Store, StoreState } from '#kit/wire/meta';
 
 import { MACHINE_LABEL, machinesOf } from './machines';

@@ -2,7 +2,7 @@
  * Goal: garbage collection deletes exactly the versions that no transaction at or after the safe point can read.
  * Method: random histories, read before and after the collection.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { kvScan } from '#labs/lab4c/scan';
 import { putValue, putWrite } from '#labs/lab4a/mvcc';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';

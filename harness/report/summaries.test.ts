@@ -2,7 +2,7 @@
  * Goal: a text that summarizes is true of its events. Method: summarize random events, read the text back as a student
  * would, and compare the result with the events.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { summarizeReady } from '#harness/trace/describe-ready';
 import { logFacts } from '#harness/trace/describe-state';

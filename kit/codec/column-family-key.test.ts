@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { bytesOf, compareBytes, EMPTY_BYTES } from '#kit/bytes';
 import { COLUMN_FAMILIES } from '#kit/column-family';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bytesOf, compareBytes, concatBytes, toHex } from '#kit/bytes';
 import { decodeBytes, encodeBytes } from './memcomparable';
 

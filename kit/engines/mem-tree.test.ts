@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { bytesOf, compareBytes, printBytes } from '#kit/bytes';
 import type { KeyRange, WriteBatch, WriteOperation } from '#kit/engine';

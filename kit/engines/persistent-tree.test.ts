@@ -4,7 +4,7 @@
  */
 import { createRequire } from 'node:module';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { emptyPersistentTree, type PersistentTree, type TreeIterator } from './persistent-tree';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EMPTY_BYTES, bytesOf, compareBytes } from '#kit/bytes';
 
 import type { RegionInfo } from './region-info';

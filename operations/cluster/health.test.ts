@@ -4,7 +4,7 @@
  * the words with the truth. The reports include the misleading ones: a leader counts the time that a follower was away,
  * and a follower counts the time that there was no leader.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { MetricsCollector } from '#server/store-process/store-metrics';
 import { clusterStatus, type ClusterStatus, type KnownStore } from '#server/supervisor/cluster-status';

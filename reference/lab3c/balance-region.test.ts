@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { BalanceInput, BalanceStore, RegionMove } from '#kit/scheduler/balance';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 import { peerOnStore } from '#kit/store/region';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bytesOf } from '#kit/bytes';
 import { ClusterInfo, type StoreCounters, countersOf } from '#kit/scheduler/cluster-info';
 import type { RegionInfo } from '#kit/scheduler/region-info';

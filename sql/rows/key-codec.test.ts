@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compareBytes, concatBytes } from '#kit/bytes';
 import type { ColumnType } from '#kit/sql/column-type';
 import { valueTypeOf } from '#sql/catalogue/column-type';

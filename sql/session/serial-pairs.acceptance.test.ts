@@ -4,7 +4,7 @@
  * Method: two servers in virtual time run a random pair, in every order of their steps. A loser repeats its
  * transaction. The rows and the counts of affected rows are compared with those of the two serial orders.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { twoServers } from './testing/two-servers';
 

@@ -2,7 +2,7 @@
  * Goal: the best commit never gives a lower total than `commit: last`, which was the default up to version 0.11.0.
  * Method: random classes are graded by both rules. Their repositories are lists, because git would take minutes.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 
 import type { HandIn } from '#teach/hand-in/hand-in';

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { parse } from 'csv-parse/sync';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';

@@ -1,5 +1,5 @@
 /** The property of terms in `random-class.grader.test.ts`, with many more draws. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { checkTerm } from '#teach/class/testing/check-term';
 import { termPlans } from '#teach/class/testing/random-term';

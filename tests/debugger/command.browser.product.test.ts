@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Browser, type Page, chromium } from 'playwright-core';
 
 import type { ReplayFile } from '#grader/run/plan/replay-file';

@@ -2,7 +2,7 @@
  * Goal: correct code passes its test after any of the faults that the debugger offers, and each move shows its effect.
  * Method: take random offers in runs of the reference, and then continue to the end.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ByHand } from '#browser/debugger/testing/by-hand';
 import { REFERENCE } from '#browser/debugger/testing/session-on';

@@ -3,7 +3,7 @@
  * for each commit protocol, the client's messages are dropped for a while, starting at a random request, and stores
  * sometimes get no timestamp. Other clients read during and after the loss.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { StoreConnection } from '#cluster/client/store-connection';
 import { Unavailable } from '#kit/unavailable';
 import { SteppedTransactions } from '#harness/scenario/testing/stepped-transactions';

@@ -2,7 +2,7 @@
  * Goal: the roles of a region's peers and the configuration of its Raft group say the same. Method: random changes,
  * compared with part 5c.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { changeConfiguration } from '#labs/lab5c/configuration';
 import { newConfState } from '#kit/raft/conf-state';

@@ -1,5 +1,5 @@
 /** Goal: the index is correct. Method: compare it with a linear search on random intervals. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { lowerBound, IntervalIndex } from './interval-index';
 
 const interval = fc.tuple(fc.nat(50), fc.nat(20)).map(([from, length]) => ({ from, to: from + length }));

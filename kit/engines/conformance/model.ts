@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { compareBytes, printBytes } from '#kit/bytes';
 import { COLUMN_FAMILIES } from '#kit/column-family';

@@ -2,7 +2,7 @@
  * Goal: the overview's numbers agree with its table.
  * Method: draw random classes, and count the cells of the rendered table as a reader would.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { ClassResults, SubmissionResult, SubmissionTest } from '#teach/class/results';
 import { sampleClass } from '#teach/class/testing/sample-class';

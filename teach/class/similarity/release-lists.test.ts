@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type Lists, formatReleaseLists, parseReleaseLists } from './release-lists';
 

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type HandInPlan, type Tree, below, bytesOf, handInOf, handInPlans } from './random-hand-in';
 

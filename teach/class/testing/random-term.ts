@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { writeTree } from './random-class';
 import { type Tree, below, filesOfPart } from './random-hand-in';

@@ -1,7 +1,7 @@
 /** The history is checked against an obvious slow version: all orders of all subsets of a few random batches. */
 import { throws } from 'node:assert/strict';
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { RunFailed } from '#harness/verdict/verdict';
 
