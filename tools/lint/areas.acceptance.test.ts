@@ -45,7 +45,7 @@ function refusedBy(rules: readonly object[], imports: Record<string, string>): R
   }
   writeFiles(folder, files);
 
-  const program = inTree('node_modules/dependency-cruiser/bin/dependency-cruise.mjs');
+  const program = inTree('node_modules/dependency-cruiser/bin/dependency-cruiser.mjs');
   const words = [program, '--config', 'rules.json', '--output-type', 'json', '.'];
   const { stdout } = spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' });
   const { summary } = JSON.parse(stdout) as { summary: { violations: { from: string; to: string }[] } };

@@ -38,7 +38,7 @@ beforeAll(() => {
   const root = makeTemporaryFolder('typekv-test-');
   writeFiles(root, files);
 
-  const program = inTree('node_modules/dependency-cruiser/bin/dependency-cruise.mjs');
+  const program = inTree('node_modules/dependency-cruiser/bin/dependency-cruiser.mjs');
   const words = [program, '--config', 'rules.json', '--output-type', 'json', '.'];
   const { stdout } = spawnSync(process.execPath, words, { cwd: root, encoding: 'utf8' });
   discardFiles(root);
