@@ -52,7 +52,7 @@ function report(cluster: ModelCluster, reports: readonly number[]): void {
 }
 
 describe.each([false, true])('with learners: %s', (hasLearners) => {
-  test('from a random placement the cluster is balanced in a bounded number of orders, and then stays still', async () => {
+  test('from a random placement the cluster is balanced in a bounded number of orders, then stays still', async () => {
     await fc.assert(
       fc.property(anyRegions, anyReports, (regions, reports) => {
         const cluster = new ModelCluster(STORES, regions, { minRegionSize: 1 }, hasLearners);
@@ -80,7 +80,7 @@ describe.each([false, true])('with learners: %s', (hasLearners) => {
     expect(changes.length).toBe(hasLearners ? 27 : 18);
   });
 
-  test('a store that is down longer than its limit is replaced, and one that comes back gets regions again', async () => {
+  test('a store that is down longer than its limit is replaced, and one that returns gets regions again', async () => {
     await fc.assert(
       fc.property(anyRegions, fc.constantFrom(...STORES), anyReports, (regions, victim, reports) => {
         const cluster = new ModelCluster(STORES, regions, {}, hasLearners);

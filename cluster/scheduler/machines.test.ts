@@ -56,7 +56,7 @@ test('a store without a label is on the machine of a store with the same host, o
 });
 
 describe.each([false, true])('with learners: %s', (hasLearners) => {
-  test('from any placement, and across a restart of the scheduler, replicas spread over the machines and rest', async () => {
+  test('from any placement, and across a scheduler restart, replicas spread over the machines and rest', async () => {
     const anyLayout = fc.string({ unit: fc.constantFrom('a', 'b', 'c', 'd'), minLength: 6, maxLength: 6 });
     const stores = fc.shuffledSubarray([1, 2, 3, 4, 5, 6], { minLength: 1, maxLength: 5 });
     const anyRegions = fc.array(fc.record({ size: fc.integer({ min: 1, max: 9 }), stores }), { minLength: 1 });

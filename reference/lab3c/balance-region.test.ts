@@ -119,7 +119,7 @@ function moved(info: RegionInfo, { fromStore, toStore }: RegionMove): RegionInfo
   return { ...info, leader, region: { ...info.region, peers } };
 }
 
-test('no move makes its target fuller than its source, and one move per peer is enough', async () => {
+test('no move makes its target fuller than its source; one move per peer is enough', async () => {
   await fc.assert(
     fc.property(anyRegions, (samples) => {
       let regions = samples.map((sample, i) => sampleInfo({ ...sample, id: i + 1 }));
