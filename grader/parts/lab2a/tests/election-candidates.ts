@@ -2,6 +2,7 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/parts/scenarios/raft/extremes';
 import { paper } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { describeStatus } from '#harness/scenario/raft/describe-status';
@@ -10,6 +11,7 @@ import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 import { quantity } from '#kit/quantity';
 
 import { countsCongruentVoters } from './congruent-numbers';
+import { campaignsForLong } from './election-long-failures';
 
 const PROPERTY = 'elections';
 const GROUP_SIZES = [2, 3, 4, 5, 6, 7];
@@ -19,7 +21,7 @@ export const majorityOfVotes = gradedTest('lab2aa', 'majority-of-votes', {
     'A candidate wins with the votes of a majority. If another node wins the election, the candidate ' +
     'becomes a follower',
   points: 1,
-  settings: [CONGRUENT_NUMBERS],
+  settings: [CONGRUENT_NUMBERS, PADDING],
   references: paper('section 5.2'),
   docsAnchor: 'votes',
   casesAreParts: false,
@@ -36,6 +38,7 @@ export const majorityOfVotes = gradedTest('lab2aa', 'majority-of-votes', {
       onlyWith: CONGRUENT_NUMBERS,
       isPart: true,
     }),
+testCase('A candidate keeps trying after many failed elections, and can still win', campaignsForLong, { onlyWith: PADDING, isPart: true }),
   ],
 });
 

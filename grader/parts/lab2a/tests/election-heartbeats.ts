@@ -3,6 +3,7 @@ import { INDEX_OFFSET, TIMEOUTS } from '#grader/parts/scenarios/raft/election-se
 import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/parts/scenarios/settings';
 import { paper } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { check } from '#harness/scenario/check';
 import { type Message, MessageType } from '#kit/wire/raft';
 import { heartbeat, heartbeatResponse, voteRequest } from '#grader/parts/scenarios/raft/fake-messages';
@@ -10,6 +11,7 @@ import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 import { quantity } from '#kit/quantity';
 
 import { heartbeatsAfterChanges, heartbeatsOfLeader, LATER_PARTS } from './election-later-parts';
+import { followsForLong, leadsSilentMember } from './election-long-failures';
 import { hasRestartedTimer } from './election-ticks';
 
 const PROPERTY = 'heartbeats';
@@ -22,7 +24,7 @@ export const heartbeats = gradedTest('lab2aa', 'heartbeats', {
     'A leader sends regular heartbeats, which prevent elections. When the heartbeats stop, a follower ' +
     'starts an election',
   points: 1,
-  settings: [...TIMEOUTS, ID_OFFSET, INDEX_OFFSET, LATER_PARTS, CLUSTER_INPUTS],
+  settings: [...TIMEOUTS, ID_OFFSET, INDEX_OFFSET, LATER_PARTS, CLUSTER_INPUTS, PADDING],
   references: paper('section 5.2'),
   docsAnchor: 'heartbeats',
   casesAreParts: false,
@@ -36,6 +38,8 @@ export const heartbeats = gradedTest('lab2aa', 'heartbeats', {
       onlyWith: CLUSTER_INPUTS,
       isPart: true,
     }),
+testCase('A member that is silent for a long time still gets every heartbeat', leadsSilentMember, { each: [true, false], onlyWith: PADDING, isPart: true }),
+testCase('A follower answers every heartbeat, and notices when they stop', followsForLong, { onlyWith: PADDING, isPart: true }),
   ],
 });
 

@@ -20,6 +20,14 @@ export function provesLeader(message: Message): boolean {
   return isFromLeader(message) || msgType === MessageType.MsgTimeoutNow || msgType === MessageType.MsgReadIndexResp;
 }
 
+export function isResponse({ msgType }: Message): boolean {
+  return (
+    msgType === MessageType.MsgRequestVoteResponse ||
+    msgType === MessageType.MsgHeartbeatResponse ||
+    msgType === MessageType.MsgAppendResponse
+  );
+}
+
 export type Standing = Pick<RaftStatus, 'role' | 'term' | 'vote' | 'leader'>;
 
 export function standingOf({ role, term, vote, leader }: Standing): Standing {
@@ -69,6 +77,12 @@ export class ElectionModel {
 
   isOverdue(): boolean {
     return this.ticksMax >= 2 * this.electionTicks - 1;
+  }
+
+  /** What the messages since the last tick mean for the election timer. */
+  get timer(): 'restarts' | 'may restart' | 'keeps running' {
+    if (this.ticksMin === 0) return 'restarts';
+    return this.ticksMax === 0 ? 'may restart' : 'keeps running';
   }
 
   private restartTimer(): void {

@@ -37,7 +37,7 @@ import { quantity } from '#kit/quantity';
 
 import { answersOldRequest } from './scenarios/old-requests';
 import { type LogEnd, compactedStorage, drawIndexes, storageWithOffsets, withOffsets } from './election-logs';
-import { ElectionModel, type ExpectedResponse, provesLeader, standingOf } from './election-model';
+import { ElectionModel, type ExpectedResponse, isResponse, provesLeader, standingOf } from './election-model';
 import { groupWith, ROLES } from './roles';
 
 const RULES = purpose('election rules');
@@ -419,12 +419,4 @@ class ElectionRun {
       () => ({ actors: [`node ${this.id}`], unsafe: this.allowsWrongLeader() || this.hasHarmedLog() }),
     );
   }
-}
-
-function isResponse({ msgType }: Message): boolean {
-  return (
-    msgType === MessageType.MsgRequestVoteResponse ||
-    msgType === MessageType.MsgHeartbeatResponse ||
-    msgType === MessageType.MsgAppendResponse
-  );
 }

@@ -3,6 +3,8 @@ import { TIMEOUTS } from '#grader/parts/scenarios/raft/election-settings';
 import { paper } from '#grader/parts/scenarios/references';
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
+import { NODE_SITUATIONS } from '#grader/parts/scenarios/raft/situations';
 import { describeStatus } from '#harness/scenario/raft/describe-status';
 import { forgetsVote } from '#harness/checkers/raft/harm';
 import { alwaysUnsafe } from '#harness/verdict/cause';
@@ -19,6 +21,7 @@ import {
 } from '#grader/parts/scenarios/raft/fake-messages';
 
 import { forgetsLeadership, LATER_PARTS } from './election-later-parts';
+import { earlierTermAnywhere, laterTermAnywhere, rejectsEveryTime } from './election-situations';
 import { groupWith, ROLES } from './roles';
 
 const PROPERTY = 'terms';
@@ -48,12 +51,13 @@ export const higherTerm = gradedTest('lab2aa', 'higher-term', {
   title:
     'If a node receives a message with a higher term, the node becomes a follower in that term and clears its vote',
   points: 1,
-  settings: [LATER_PARTS],
+  settings: [LATER_PARTS, PADDING],
   references: paper('section 5.1'),
   docsAnchor: 'terms',
   cases: () => [
     testCase('A node becomes a follower in any higher term that it sees', followsHigherTerm, { each: DELIVERIES }),
     testCase('Stepping down clears progress and transferTarget', forgetsLeadership, { onlyWith: LATER_PARTS }),
+testCase('The rules for a higher term hold with and without a leader or a vote', laterTermAnywhere, { each: NODE_SITUATIONS }),
   ],
 });
 
@@ -88,13 +92,15 @@ export const lowerTerm = gradedTest('lab2aa', 'lower-term', {
   title:
     'A message with a lower term changes nothing. If the message is a request, the node responds with its current term',
   points: 1,
-  settings: TIMEOUTS,
+  settings: [...TIMEOUTS, PADDING],
   references: paper('section 5.1'),
   docsAnchor: 'terms',
   cases: () => [
     testCase('A lower term changes nothing, but a request is answered', staysUnchanged, { each: DELIVERIES }),
     testCase('Heartbeats of a deposed leader do not restart the election timer', keepsItsTimer),
     testCase('A candidate does not count votes of an earlier term', ignoresOldVotes),
+testCase('The rules for a lower term hold with and without a leader or a vote', earlierTermAnywhere, { each: NODE_SITUATIONS }),
+testCase('A node rejects a request every time, however often it arrives', rejectsEveryTime, { each: NODE_SITUATIONS, onlyWith: PADDING }),
   ],
 });
 

@@ -12,7 +12,9 @@ import {
   voteRequest,
 } from '#grader/parts/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
+import { NODE_SITUATIONS } from '#grader/parts/scenarios/raft/situations';
 
+import { currentTermAnywhere } from './election-situations';
 import { hasRestartedTimer, tickIgnoringRepeats } from './election-ticks';
 import { groupWith, ROLES } from './roles';
 
@@ -32,6 +34,7 @@ export const electionTimer = gradedTest('lab2aa', 'election-timer', {
     testCase('A later term restarts the timer of a leader, and may restart that of others', newTerms),
     testCase('If a defeated candidate restarts its timer, it waits a whole timeout', lostElection),
     testCase('A node that grants the same vote again restarts its timer', repeatedGrant),
+testCase('In any role, only a granted vote or a leader restarts the timer within a term', currentTermAnywhere, { each: NODE_SITUATIONS }),
   ],
 });
 

@@ -1,32 +1,36 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { CONGRUENT_NUMBERS, HUGE_LENGTH } from '#grader/parts/scenarios/raft/extremes';
+import { CONGRUENT_NUMBERS, storageOfLog } from '#grader/parts/scenarios/raft/extremes';
 import { INDEX_OFFSET, TERM_OFFSET, TIMEOUTS } from '#grader/parts/scenarios/raft/election-settings';
-import { MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { PaddedLog } from '#grader/parts/scenarios/raft/padded-log';
 import { paper } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { check } from '#harness/scenario/check';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { Property } from '#harness/verdict/property';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Message, MessageType } from '#kit/wire/raft';
-import { compactTo, heartbeat, repeated, storageWith, voteRequest } from '#grader/parts/scenarios/raft/fake-messages';
+import { compactTo, heartbeat, storageWith, voteRequest } from '#grader/parts/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
+import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
 
 import { comparesCongruentLogs, votesOncePerCongruentTerm } from './congruent-numbers';
 import { storageWithOffsets, withOffsets } from './election-logs';
+import { votesForLong } from './election-long-failures';
 
 const PROPERTY = 'votes';
 
 export const oneVote = gradedTest('lab2aa', 'one-vote', {
   title: 'A node votes for at most one candidate per term, even if it restarts',
   points: 1,
-  settings: [CONGRUENT_NUMBERS],
+  settings: [CONGRUENT_NUMBERS, PADDING],
   references: paper('section 5.2'),
   docsAnchor: 'votes',
   cases: () => [
     testCase('A node votes for only one candidate per term, even after a restart', voterKeepsItsVote),
     testCase('A candidate has voted for itself, so it rejects all others in that term', candidateHasVoted),
     testCase('A voter tells huge ids and terms apart', votesOncePerCongruentTerm, { onlyWith: CONGRUENT_NUMBERS }),
+testCase('A node votes once in each of many terms', votesForLong, { onlyWith: PADDING }),
   ],
 });
 
@@ -119,7 +123,7 @@ const CANDIDATES: readonly Candidate[] = [
 export const upToDate = gradedTest('lab2aa', 'up-to-date', {
   title: "A node grants its vote only if the candidate's log is at least as up to date as the node's own log",
   points: 1,
-  settings: [...TIMEOUTS, INDEX_OFFSET, TERM_OFFSET, CONGRUENT_NUMBERS, MANY_ITEMS],
+  settings: [...TIMEOUTS, INDEX_OFFSET, TERM_OFFSET, CONGRUENT_NUMBERS, PADDING],
   references: paper('section 5.4.1'),
   docsAnchor: 'votes',
   casesAreParts: false,
@@ -131,8 +135,9 @@ export const upToDate = gradedTest('lab2aa', 'up-to-date', {
       onlyWith: CONGRUENT_NUMBERS,
       isPart: true,
     }),
-    testCase('A voter with a huge log compares with its last entry', endOfHugeLog, {
-      onlyWith: MANY_ITEMS,
+    testCase('A voter compares the last entries, however long the logs are', comparesPaddedLogs, {
+      each: [1, 4, 5],
+      onlyWith: PADDING,
       isPart: true,
     }),
   ],
@@ -183,19 +188,23 @@ async function requestHasLastEntry(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** Only the last of many entries is of term 2. */
-async function endOfHugeLog(context: ScenarioContext): Promise<void> {
-  const storage = (id: number): MemoryRaftStorage => storageWith(id === 1 ? [...repeated(1, HUGE_LENGTH - 1), 2] : []);
-  const group = await ScriptedGroup.start(context, { size: 2, replicates: false, storage });
-  for (const [index, logTerm, granted] of [
-    [HUGE_LENGTH + 1, 1, false],
-    [HUGE_LENGTH - 1, 2, false],
-    [HUGE_LENGTH, 2, true],
-  ] as const) {
-    const answer = voteOf(group, voteRequest({ from: 2, to: 1, term: 3 }, { index, logTerm }));
-    const logs = `The log of the voter ends with ${HUGE_LENGTH}@2, the log of the candidate with ${index}@${logTerm}`;
-    checkAnswer(answer, granted, PROPERTY, `${logs}. Expected ${printVote(granted)}`);
+/** With the padding at entry 4, a candidate can be far behind. With the padding at entry 5, it can be far ahead. */
+async function comparesPaddedLogs(context: ScenarioContext, long: number): Promise<void> {
+  const log = new PaddedLog(context, long);
+  const storage = storageOfLog(log.entries([1, 1, 2, 3]));
+  const node = await ScriptedNode.start(context, { storage, config: { replicates: false } });
+  const own = `${log.index(VOTER_END.index)}@${VOTER_END.logTerm}`;
+  for (const [i, [number, logTerm, granted]] of CANDIDATES.entries()) {
+    const index = log.index(number);
+    node.step(MessageType.MsgRequestVote, 2, { term: 6 + i, index, logTerm });
+    const response = node.node.takeMessages().find(({ msgType }) => msgType === MessageType.MsgRequestVoteResponse);
+    const logs = `The log of the voter ends with ${own}, the log of the candidate with ${index}@${logTerm}`;
+    checkAnswer(response && !response.reject, granted, PROPERTY, `${logs}. Expected ${printVote(granted)}`);
   }
+  node.node.campaign();
+  const request = node.node.takeMessages().find(({ msgType }) => msgType === MessageType.MsgRequestVote);
+  const found = request === undefined ? 'no request' : `${request.index}@${request.logTerm}`;
+  check(found === own, PROPERTY, () => `Expected ${own} as last entry in a vote request, found ${found}.`);
 }
 
 /** Otherwise a candidate that cannot win could keep all other nodes from starting an election. */

@@ -83,6 +83,7 @@ const VOTE_ROUNDS_MAX = 2;
 /** Node 1 of a group, whose readies the test handles step by step. The messages of the other members are fake. */
 export class ScriptedNode extends RaftDriver {
   private readonly checked: Property;
+  private readonly code: NodeCode;
 
   constructor(
     code: ScriptedCode,
@@ -94,7 +95,8 @@ export class ScriptedNode extends RaftDriver {
       config: more,
     }: ScriptedNodeOptions = {},
   ) {
-    const { RaftNode: Node } = code.fresh().load('#cluster/raft-node');
+    const ownCode = code.fresh();
+    const { RaftNode: Node } = ownCode.load('#cluster/raft-node');
     const config = {
       id: 1,
       members,
@@ -109,6 +111,7 @@ export class ScriptedNode extends RaftDriver {
       notes.traced(node, NODE_CALLS, () => describeNode(node)),
     );
     this.checked = property;
+    this.code = ownCode;
   }
 
   static async start(context: ScenarioContext, options?: ScriptedNodeOptions): Promise<ScriptedNode> {
@@ -140,9 +143,20 @@ export class ScriptedNode extends RaftDriver {
 
   private campaignUntil(role: Role): void {
     this.node.campaign();
+    this.skipOwnPreVote();
     for (let round = 0; round < VOTE_ROUNDS_MAX && this.status.role !== role; round++)
       for (const { msgType, to, term } of this.node.takeMessages())
         if (msgType === MessageType.MsgRequestVote) this.step(MessageType.MsgRequestVoteResponse, to, { term });
+  }
+
+  /** A solution of lab2a may have a pre-vote of its own, whose responses the test cannot fake. */
+  private skipOwnPreVote(): void {
+    const state = this.node.inspect();
+    if (state.role !== 'follower' || state.config.changesMembers) return;
+    const asks = state.messages.some(({ msgType }) => msgType === MessageType.MsgRequestVote);
+    if (!asks) return;
+    this.code.load('#labs/lab2a/election').becomeCandidate(state);
+    for (const message of state.messages) if (message.msgType === MessageType.MsgRequestVote) message.term = state.term;
   }
 
   /** Delivers a message from node `from` in the current term. */
@@ -191,6 +205,13 @@ export class ScriptedNode extends RaftDriver {
     const ready = this.ready();
     this.finish(ready);
     return ready;
+  }
+
+  /** Like `settle`, for a node that may hand out thousands of committed entries in small readies. */
+  applyBacklog(): void {
+    const { commit, applied } = this.status;
+    for (let left = commit - applied; left > 0 && this.status.applied < commit; left--) this.finishNext();
+    this.settle();
   }
 
   protected check(isRight: boolean, message: () => string, about?: DescribeSubject): asserts isRight {
