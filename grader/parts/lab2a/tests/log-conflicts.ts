@@ -8,8 +8,10 @@ import type { Role } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 import { appendMessage, entriesOf, repeated } from '#grader/parts/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
+import { NODE_SITUATIONS } from '#grader/parts/scenarios/raft/situations';
 
 import { checkSameLog, readLog } from './read-log';
+import { followsLeaderAnywhere, ignoresOldTermAnywhere } from './replication-situations';
 import { groupWith, ROLES } from './roles';
 
 const PROPERTY = 'log matching';
@@ -90,6 +92,8 @@ export const conflicts = gradedTest('lab2ab', 'conflicts', {
   cases: () => [
     testCase('A follower needs the previous entry, and deletes only entries that conflict', receivesAppends),
     testCase('In any role, a node follows a current append and rejects an outdated one', anyRole, { each: ROLES }),
+testCase('With or without a leader or a vote, a node follows a current leader', followsLeaderAnywhere, { each: NODE_SITUATIONS, isPart: true }),
+testCase('With or without a leader, an old message changes neither log nor commit', ignoresOldTermAnywhere, { each: NODE_SITUATIONS, isPart: true }),
   ],
 });
 

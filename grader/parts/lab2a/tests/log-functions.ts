@@ -12,6 +12,7 @@ import { equalValues, printBoth } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
 import { describeLog, logFacts } from '#harness/trace/describe-state';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -23,8 +24,9 @@ import type { Entry } from '#kit/wire/raft';
 import { chosenBatch } from './scenarios/append-model';
 import { KeptArrays } from './log-kept-arrays';
 import { type LogModule, LogModel, loadLogModule } from './log-model';
+import { LONG_ENTRIES, callsOnPaddedLog } from './log-padded';
 import { INDEX_OFFSET, LOG_SETTINGS, type Position, drawnEntry, logOrigin } from './log-settings';
-import { HUGE_LOG, checkHugeLog, checkLongLog } from './long-log';
+import { checkLongLog } from './long-log';
 import { copyEntries, printEntries as print, printPosition } from './read-log';
 
 const PROPERTY: Property = 'log';
@@ -36,7 +38,7 @@ export const logFunctions = gradedTest('lab2ab', 'log-functions', {
   title: 'The functions of log.ts are correct for any log, even a compacted log',
   points: 1,
   seeds: 10,
-  settings: [...LOG_SETTINGS, HUGE_LOG],
+  settings: [...LOG_SETTINGS, PADDING],
   recordsName: true,
   references: paper('section 5.3, and figure 2, AppendEntries'),
   docsAnchor: 'log',
@@ -47,7 +49,7 @@ export const logFunctions = gradedTest('lab2ab', 'log-functions', {
     return [
       testCase('After each random call, log.ts agrees with a model of the log', () => randomCalls(context, log)),
       testCase('The functions of log.ts handle all of 1,200 entries', () => checkLongLog(log, compacts)),
-      testCase('The functions of log.ts handle all of 10,000 entries', () => checkHugeLog(log), { onlyWith: HUGE_LOG }),
+      testCase('The hard cases of log.ts have the same results in a huge log', (_, long) => callsOnPaddedLog(context, log, long), { each: LONG_ENTRIES, onlyWith: PADDING }),
     ];
   },
 });

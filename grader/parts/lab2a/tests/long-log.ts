@@ -2,12 +2,9 @@
  * Goal: no loop over entries ends early.
  * Method: build a log with more entries than any plausible loop limit, and call each function that reads the log once.
  */
-import { HUGE_LENGTH, HUGE_MIDDLE, checkManyEntries, hugeLog } from '#grader/parts/scenarios/raft/extremes';
-import { MANY_ITEMS } from '#grader/parts/scenarios/settings';
-import { checkEqual, checkSame } from '#harness/scenario/check';
+import { checkSame } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { withSubject } from '#harness/verdict/subject';
-import { appliesWrongEntry, lacksEntry } from '#harness/checkers/raft/harm';
 import type { LogState } from '#kit/raft/state';
 import type { Entry } from '#kit/wire/raft';
 import type { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
@@ -66,29 +63,6 @@ export function checkLongLog(log: LogModule, compacts = false): void {
   state.committed = state.applied = COMMON;
   log.compact(state, COMMON);
   expect(`${what}, and compact(${COMMON})`, state.entries, next.slice(COMMON), summary, 'log');
-}
-
-/** Of a test with ten seeds, one has the huge log. */
-export const HUGE_LOG = { ...MANY_ITEMS, values: [false, false, false, false, false, true] };
-
-/** The functions of `log.ts` that the cases of `replication-huge-log.ts` do not reach. */
-export function checkHugeLog({ append, compact, entriesBetween, findConflictByTerm }: LogModule): void {
-  const whole = hugeLog(2);
-  const log: LogState = { snapshotIndex: 0, snapshotTerm: 0, entries: [], committed: 0, applied: 0, stable: 0 };
-  append(log, [...whole]);
-  checkManyEntries(log.entries, whole, 'log', `The empty log after append of ${HUGE_LENGTH} entries`);
-  const { index } = findConflictByTerm(log, HUGE_LENGTH, 1);
-  const conflict = `findConflictByTerm(${HUGE_LENGTH}, 1)`;
-  checkEqual(index, 0, 'backtracking', `All entries of a log have term 2. Expected as the index of ${conflict}:`);
-  const between = entriesBetween(log, 1, HUGE_LENGTH - 1);
-  log.committed = log.applied = log.stable = HUGE_MIDDLE;
-  compact(log, HUGE_MIDDLE);
-  checkManyEntries(between, whole.slice(1, -1), 'log', `entriesBetween(1, ${HUGE_LENGTH - 1})`, () => ({
-    unsafe: appliesWrongEntry(between, whole.slice(1, -1)),
-  }));
-  checkManyEntries(log.entries, whole.slice(HUGE_MIDDLE), 'log', `A log after compact(${HUGE_MIDDLE})`, () => ({
-    unsafe: lacksEntry(log.entries, whole.slice(HUGE_MIDDLE)),
-  }));
 }
 
 /** Checks a ready with many entries, the last of which are replaced before `advance` is called. */

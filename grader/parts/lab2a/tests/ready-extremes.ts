@@ -1,31 +1,21 @@
 /**
- * Goal: the readies omit nothing, and their functions compare whole numbers. Method: set the state directly, to a huge
- * log or to numbers that are equal modulo 2^32. The readies are checked after the last call.
+ * Goal: the readies omit nothing, and their functions compare whole numbers. Method: set the state directly, to
+ * numbers that are equal modulo 2^32, or to almost equal contents. The readies are checked after the last call.
  */
 import { printObject } from '#harness/scenario/print-object';
 import { nearMessages, nearValues } from '#grader/parts/scenarios/near-duplicates';
-import { appendLimits } from '#grader/parts/scenarios/raft/election-settings';
-import {
-  HUGE_LENGTH,
-  HUGE_MIDDLE,
-  MODULUS,
-  checkManyEntries,
-  hugeLog,
-  patternedBytes,
-} from '#grader/parts/scenarios/raft/extremes';
-import { checkBytes, checkEqual, checkSame } from '#harness/scenario/check';
-import type { ScenarioContext } from '#harness/scenario/context';
+import { MODULUS, checkManyEntries } from '#grader/parts/scenarios/raft/extremes';
+import { checkEqual, checkSame } from '#harness/scenario/check';
 import type { Modules } from '#harness/simulation/modules';
 import { appliesWrongEntry, forgetsVote, lacksEntry } from '#harness/checkers/raft/harm';
 import { withSubject } from '#harness/verdict/subject';
 import { EMPTY_BYTES } from '#kit/bytes';
-import { MAX_BATCH_BYTES } from '#kit/limits';
 import type { RaftConfig } from '#kit/raft/config';
-import { makeEntry, makeMessage } from '#kit/raft/message';
+import { makeEntry } from '#kit/raft/message';
 import { newRaftState } from '#kit/raft/new-state';
 import type { RaftState } from '#kit/raft/state';
 import { MemoryRaftStorage } from '#kit/raft/storage';
-import { type Entry, MessageType, type Snapshot } from '#kit/wire/raft';
+import { type Entry, type Snapshot } from '#kit/wire/raft';
 
 import { READY, entries, expectEntries, expectHardState } from './ready-expectations';
 
@@ -46,12 +36,12 @@ export function setPendingSnapshot(state: RaftState, snapshot: Snapshot): void {
   Object.assign(state, { term, pendingSnapshot: snapshot });
 }
 
-function receiveSnapshot(state: RaftState, index: number, data: Uint8Array): void {
+export function receiveSnapshot(state: RaftState, index: number, data: Uint8Array): void {
   setPendingSnapshot(state, { data, metadata: { index, term: state.term, confState: { nodes: [1, 2, 3] } } });
 }
 
 /** A solution may divide the committed entries among several readies. Adds those of the later readies to `first`. */
-function withRest(
+export function withRest(
   { ready, advance }: Omit<ReadyFunctions, 'hasReady'>,
   state: RaftState,
   first: readonly Entry[],
@@ -65,65 +55,12 @@ function withRest(
   return all;
 }
 
-function expectToPersist(found: readonly Entry[], expected: readonly Entry[], what: string): void {
+export function expectToPersist(found: readonly Entry[], expected: readonly Entry[], what: string): void {
   checkManyEntries(found, expected, READY, what, () => ({ unsafe: lacksEntry(found, expected) }));
 }
 
-function expectToApply(found: readonly Entry[], expected: readonly Entry[], what: string): void {
+export function expectToApply(found: readonly Entry[], expected: readonly Entry[], what: string): void {
   checkManyEntries(found, expected, READY, what, () => ({ unsafe: appliesWrongEntry(found, expected) }));
-}
-
-export function handsOutHugeLog(context: ScenarioContext, load: LoadFunctions): void {
-  const state = newState(appendLimits(context));
-  const { ready, advance } = load(state);
-  const written = hugeLog(1);
-  state.term = 1;
-  state.log.entries = [...written];
-  state.messages = written.map((entry) => makeMessage(MessageType.MsgAppend, 2, { entries: [entry] }));
-  const first = ready(state);
-
-  const replaced = written.map((entry) => (entry.index > HUGE_MIDDLE ? { ...entry, term: 2 } : entry));
-  state.term = 2;
-  state.log.entries = [...replaced];
-  advance(state, first);
-  const second = ready(state);
-  advance(state, second);
-  state.log.committed = HUGE_LENGTH;
-  const third = ready(state);
-  advance(state, third);
-  const toApply = withRest({ ready, advance }, state, third.committedEntries);
-  const { applied } = state.log;
-  receiveSnapshot(state, HUGE_LENGTH + 1, patternedBytes(MAX_BATCH_BYTES));
-  const { snapshot } = ready(state);
-
-  const what = `A log has ${HUGE_LENGTH} entries`;
-  expectToPersist(first.entries, written, `${what}, and none is stable. To persist`);
-  const sent = first.messages.flatMap((message) => message.entries);
-  checkManyEntries(sent, written, READY, `${what}, and each waits in an append of its own. To send`);
-  const replacement = `${what}. Before advance, a new leader replaced those after ${HUGE_MIDDLE}. To persist then`;
-  expectToPersist(second.entries, replaced.slice(HUGE_MIDDLE), replacement);
-  // A ready may leave committed entries for the next one, but its hard state has the whole commit index.
-  const hardState = { term: 2, vote: 0, commit: HUGE_LENGTH };
-  expectHardState(third.hardState, hardState, `${what}, and all of them became committed at once`);
-  expectToApply(toApply, replaced, `${what}, all stable and committed. To apply`);
-  checkEqual(applied, HUGE_LENGTH, READY, `${what}, and all were applied. Expected the applied index`);
-  const data = snapshot?.data ?? EMPTY_BYTES;
-  const installsWrongData = snapshot !== undefined;
-  checkBytes(data, patternedBytes(MAX_BATCH_BYTES), 'pending snapshot', 'The data of the snapshot in a ready', () => ({
-    unsafe: installsWrongData,
-  }));
-}
-
-/** The entries share one buffer, so they cost nothing. They are few, because a solution may copy their data. */
-export function handsOutLargestEntries(load: LoadFunctions): void {
-  const state = newState();
-  const { ready } = load(state);
-  const data = new Uint8Array(MAX_BATCH_BYTES);
-  const written = Array.from({ length: 9 }, (_, i) => makeEntry(1, i + 1, data));
-  state.term = 1;
-  state.log.entries = [...written];
-  const what = `A log has ${written.length} entries of ${data.length} bytes, and none is stable. To persist`;
-  expectToPersist(ready(state).entries, written, what);
 }
 
 export function noticesCongruentChanges(load: LoadFunctions): void {

@@ -111,8 +111,6 @@ async function pendingChange(context: ScenarioContext): Promise<void> {
   const readies = [...node.settle()];
   node.append(1, [3, 1], [], 2);
   node.win();
-  // A solution with a pre-vote of its own may not understand the fake answers.
-  if (node.status.role !== 'leader') return;
   const state = Object.assign(node.node.inspect(), { pendingConfIndex: 3 });
   const what = 'The test has set pendingConfIndex of a new leader to 3';
   readies.push(...node.settle());

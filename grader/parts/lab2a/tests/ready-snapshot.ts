@@ -1,9 +1,10 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/parts/scenarios/raft/extremes';
 import { APPEND_LIMITS, appendLimits } from '#grader/parts/scenarios/raft/election-settings';
-import { ALL_FIELDS, MANY_ITEMS, VALUE_PREFIX, withPrefix } from '#grader/parts/scenarios/settings';
+import { ALL_FIELDS, VALUE_PREFIX, withPrefix } from '#grader/parts/scenarios/settings';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { describeInput, returnsReady } from '#harness/trace/describe-ready';
 import { describeLog, logFacts } from '#harness/trace/describe-state';
 import type { MethodTexts } from '#harness/scenario/traced-calls';
@@ -23,13 +24,12 @@ import { withSubject } from '#harness/verdict/subject';
 import {
   type LoadFunctions,
   type ReadyFunctions,
-  handsOutHugeLog,
-  handsOutLargestEntries,
   handsOutNearDuplicates,
   newState,
   noticesCongruentChanges,
   setPendingSnapshot,
 } from './ready-extremes';
+import { handsOutEveryTime, handsOutLargestEntries, handsOutPaddedLog, replacesPaddedLog } from './ready-padded';
 import { ALL_ENTRY_TYPES, ID_OFFSET, INDEX_OFFSET, TERM_OFFSET, drawnEntry, logOrigin } from './log-settings';
 import { printPosition } from './read-log';
 import {
@@ -63,7 +63,7 @@ export const snapshotInReady = gradedTest('lab2ac', 'ready-with-snapshot', {
     ...APPEND_LIMITS,
     { ...VALUE_PREFIX, values: [300, 70_000] },
     CONGRUENT_NUMBERS,
-    MANY_ITEMS,
+    PADDING,
   ],
   title: 'A pending snapshot appears in exactly one ready. The entries that follow the snapshot are applied after it',
   casesAreParts: false,
@@ -82,15 +82,17 @@ export const snapshotInReady = gradedTest('lab2ac', 'ready-with-snapshot', {
         onlyWith: ALL_FIELDS,
       }),
       testCase('A change by 2^32 causes a ready', () => noticesCongruentChanges(load), { onlyWith: CONGRUENT_NUMBERS }),
-      testCase('Readies omit nothing of a huge log', () => handsOutHugeLog(context, load), { onlyWith: MANY_ITEMS }),
-      testCase('A ready has all unstable entries, however large they are', () => handsOutLargestEntries(load), {
-        onlyWith: MANY_ITEMS,
+      testCase('Readies omit nothing of a huge log that changes before advance', (_, long) => handsOutPaddedLog(context, load, long), { each: [1, 2, 3, 4], onlyWith: PADDING }),
+      testCase('A ready has all unstable entries, however large they are', () => handsOutLargestEntries(context, load), {
+        onlyWith: PADDING,
       }),
       testCase('A ready keeps near-duplicates apart', () => handsOutNearDuplicates(load), { onlyWith: ALL_FIELDS }),
       testCase("A ready with a snapshot has the node's own term and vote", (_, node) => keepsTermAndVote(load, node), {
         each: TERMS_AND_VOTES,
         onlyWith: ALL_FIELDS,
       }),
+      testCase('The rules for snapshots also hold for a huge log', () => replacesPaddedLog(context, load), { onlyWith: PADDING }),
+      testCase('Each of many readies in a row has exactly the new work', () => handsOutEveryTime(context, load), { onlyWith: PADDING }),
     ];
   },
 });

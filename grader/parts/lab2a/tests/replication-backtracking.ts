@@ -1,8 +1,11 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, padding } from '#harness/scenario/padding';
 import { check } from '#harness/scenario/check';
+import { makeEntry } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
+import { storageOfLog } from '#grader/parts/scenarios/raft/extremes';
 import { repeated, storageWith } from '#grader/parts/scenarios/raft/fake-messages';
 import { ELECTION_TICKS, ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 
@@ -45,10 +48,14 @@ const LOGS: readonly Logs[] = [
 export const backtracking = gradedTest('lab2ab', 'backtracking', {
   title: `If a follower has 1,000 conflicting or missing entries, it catches up within ${BUDGET} messages`,
   points: 1,
+  settings: [PADDING],
   references: paper('section 5.3, the last paragraphs'),
   docsAnchor: 'backtracking',
   casesAreParts: false,
-  cases: () => [testCase('A follower whose log differs in many entries needs few messages', catchUp, { each: LOGS })],
+  cases: () => [
+    testCase('A follower whose log differs in many entries needs few messages', catchUp, { each: LOGS }),
+    testCase('A follower also catches up if a huge part of its log conflicts', replacesHugeLog, { each: [2, 4], onlyWith: PADDING, isPart: true }),
+  ],
 });
 
 /**
@@ -82,4 +89,25 @@ async function catchUp(context: ScenarioContext, { what, follower, leader }: Log
       `Expected at most ${BUDGET} appends and responses until a follower with ${what} caught up, found ` +
       `${between.length}.`,
   );
+}
+
+/**
+ * The leader's entries have term 3, so one side has to skip all conflicting entries: the follower if its term is later,
+ * and otherwise the leader. The entries have no data, so the budget grows only with their number.
+ */
+async function replacesHugeLog(context: ScenarioContext, followerTerm: number): Promise<void> {
+  const length = 2 + padding(context, 'more entries');
+  const logOf = (term: number) => Array.from({ length }, (_, i) => makeEntry(i === 0 ? 1 : term, i + 1));
+  // The leader's last entry wins the follower's vote.
+  const logs = [[...logOf(3), makeEntry(5, length + 1)], logOf(followerTerm)];
+  const storage = (id: number) => storageOfLog(logs[id - 1]!);
+  const group = await ScriptedGroup.start(context, { size: 2, storage });
+  await group.elect(1);
+  await group.run(2 * group.heartbeatTicks, [1]);
+  const what = `The entries 2 to ${length} have term 3 on the leader, and term ${followerTerm} on node 2`;
+  const { lastIndex } = group.status(1);
+  group.expect(2, { lastIndex, commit: lastIndex }, PROPERTY, `${what}. No message was lost`);
+  const budget = BUDGET * Math.ceil(length / 1_000);
+  const found = 2 * group.sent.filter(({ msgType, to }) => msgType === MessageType.MsgAppend && to === 2).length;
+  check(found <= budget, PROPERTY, () => `${what}. Expected at most ${budget} appends and responses, found ${found}.`);
 }

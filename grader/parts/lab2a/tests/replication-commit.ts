@@ -1,8 +1,9 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS } from '#grader/parts/scenarios/raft/extremes';
-import { CLUSTER_INPUTS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { paper } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { check } from '#harness/scenario/check';
 import { commitsTooMuch } from '#harness/scenario/raft/describe-status';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
@@ -18,7 +19,7 @@ import {
 import { ELECTION_TICKS, HEARTBEAT_TICKS, ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 
 import { hasRestartedTimer } from './election-ticks';
-import { receivesHugeLog } from './replication-huge-log';
+import { receivesPaddedLogs } from './replication-huge-log';
 import { appendsCongruentEntries } from './congruent-numbers';
 
 const PROPERTY = 'commit';
@@ -28,7 +29,7 @@ export const commitBounds = gradedTest('lab2ab', 'commit-bounds', {
     "A follower's commit index never decreases. A follower commits an entry only if it knows that the " +
     'leader has the same entry',
   points: 1,
-  settings: [CONGRUENT_NUMBERS, MANY_ITEMS, CLUSTER_INPUTS],
+  settings: [CONGRUENT_NUMBERS, PADDING, CLUSTER_INPUTS],
   references: paper('section 5.3 and figure 2, AppendEntries, rule 5'),
   docsAnchor: 'commit',
   cases: () => [
@@ -37,7 +38,7 @@ export const commitBounds = gradedTest('lab2ab', 'commit-bounds', {
     testCase('A follower tells apart indexes and terms that are equal modulo 2^32', appendsCongruentEntries, {
       onlyWith: CONGRUENT_NUMBERS,
     }),
-    testCase('A follower accepts and commits a huge append', receivesHugeLog, { onlyWith: MANY_ITEMS }),
+    testCase('A follower follows the same rules if its log or an append is huge', receivesPaddedLogs, { onlyWith: PADDING }),
     testCase('With any commit index, a heartbeat names the leader and restarts the timer', followsHeartbeat, {
       each: [1, 2, 4],
       onlyWith: CLUSTER_INPUTS,

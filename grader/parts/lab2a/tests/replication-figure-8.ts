@@ -1,6 +1,7 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { paper } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { check } from '#harness/scenario/check';
 import { commitsTooMuch } from '#harness/scenario/raft/describe-status';
 import { alwaysUnsafe } from '#harness/verdict/cause';
@@ -10,6 +11,7 @@ import { storageWith } from '#grader/parts/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 
 import { readLog } from './read-log';
+import { waitsForOwnEntry } from './replication-huge-log';
 
 const PROPERTY = 'commit';
 const FROM_LEADER: readonly MessageType[] = [MessageType.MsgAppend, MessageType.MsgHeartbeat];
@@ -17,11 +19,13 @@ const FROM_LEADER: readonly MessageType[] = [MessageType.MsgAppend, MessageType.
 export const figure8 = gradedTest('lab2ab', 'figure-8', {
   title: 'A leader commits an entry of an earlier term only together with an entry of its own term',
   points: 1,
+  settings: [PADDING],
   references: paper('section 5.4.2 and figure 8'),
   docsAnchor: 'commit',
   cases: () => [
     testCase('A majority does not commit an entry of an earlier term: it can still be replaced', overwritten),
     testCase("An entry of an earlier term is committed together with the leader's own entry", committed),
+testCase('Neither many entries nor a long wait commit an entry of an earlier term', waitsForOwnEntry, { onlyWith: PADDING }),
   ],
 });
 

@@ -1,67 +1,110 @@
 /**
- * Goal: replication works for logs of any length, and uses all of `maxInflightAppends`. Method: one node among fake
- * members proposes, sends or receives a huge log. Its messages are checked after the last call.
+ * Goal: the rules of replication hold for logs of any length, and a leader uses all of `maxInflightAppends`. Method: one
+ * node among fake members receives, proposes or sends a `PaddedLog`.
  */
-import {
-  HUGE_LENGTH,
-  HUGE_MIDDLE,
-  checkManyEntries,
-  hugeLog,
-  storageOfLog,
-} from '#grader/parts/scenarios/raft/extremes';
+import { checkManyEntries, storageOfLog } from '#grader/parts/scenarios/raft/extremes';
+import { PaddedLog, describeRuns } from '#grader/parts/scenarios/raft/padded-log';
 import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
 import { MIB } from '#grader/parts/scenarios/store/extreme-data';
-import { check, checkEqual } from '#harness/scenario/check';
+import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { padding } from '#harness/scenario/padding';
 import { lacksEntry } from '#harness/checkers/raft/harm';
+import { quantity } from '#kit/quantity';
 import { makeEntry } from '#kit/raft/message';
-import { type Entry, type Message, MessageType } from '#kit/wire/raft';
+import { type Entry, MessageType } from '#kit/wire/raft';
 
-function takeAppends({ node }: ScriptedNode): Message[] {
-  return node.takeMessages().filter(({ msgType, to }) => msgType === MessageType.MsgAppend && to === 2);
+import { catchUp, takeAppends } from './fake-follower';
+
+/** An append to a follower, and the follower afterwards. All indexes are numbers of a `PaddedLog`. */
+interface Step {
+  readonly term: number;
+  readonly after: readonly [index: number, term: number];
+  readonly terms: readonly number[];
+  readonly commit: number;
+  /** `match` is `undefined` for a rejection. */
+  readonly expected: { readonly match?: number; readonly log: readonly number[]; readonly commit: number };
 }
 
-export async function receivesHugeLog(context: ScenarioContext): Promise<void> {
+/** Node 2 leads term 1, and later term 3 with the log 1@1 2@1 3@1 4@2 5@3. */
+const STEPS: readonly Step[] = [
+  { term: 1, after: [0, 0], terms: [1, 1, 1, 1], commit: 0, expected: { match: 4, log: [1, 1, 1, 1], commit: 0 } },
+  { term: 3, after: [5, 3], terms: [], commit: 5, expected: { log: [1, 1, 1, 1], commit: 0 } },
+  { term: 3, after: [0, 0], terms: [1, 1], commit: 5, expected: { match: 2, log: [1, 1, 1, 1], commit: 2 } },
+  { term: 3, after: [2, 1], terms: [1, 2], commit: 3, expected: { match: 4, log: [1, 1, 1, 2], commit: 3 } },
+  { term: 3, after: [3, 1], terms: [2, 3], commit: 3, expected: { match: 5, log: [1, 1, 1, 2, 3], commit: 3 } },
+];
+
+/** The padding is among the entries that are committed first, the matching ones, the conflicting ones, or the new ones. */
+export async function receivesPaddedLogs(context: ScenarioContext): Promise<void> {
+  for (const long of context.inputs.some('places of the padding', [2, 3, 4, 5])) await receivesPaddedLog(context, long);
+}
+
+async function receivesPaddedLog(context: ScenarioContext, long: number): Promise<void> {
   // The limits are those of the node's own appends, and say nothing about what it accepts.
   const config = { maxAppendBytes: 1, maxInflightAppends: 1 };
   const node = await ScriptedNode.start(context, { property: 'commit', config });
-  const receive = (entries: readonly Entry[], commit: number, what: string): void => {
-    node.append(entries.at(-1)!.term, [0, 0], entries, commit);
-    const { log, messages } = node.node.inspect();
-    const lacksAcknowledged = (): boolean =>
-      messages.some(({ reject, index }) => !reject && lacksEntry(log.entries, entries.slice(0, index)));
-    checkManyEntries(log.entries, entries, 'log matching', `${what}. Its log`, () => ({ unsafe: lacksAcknowledged() }));
-    const response = node.node.takeMessages().findLast(({ reject }) => !reject);
-    checkEqual(response?.index, entries.length, 'appends', `${what}. Expected an acceptance with the index`);
-    node.expectStatus({ commit }, `${what}, with the commit index ${commit}`);
-  };
-  const first = hugeLog(1);
-  receive(first, 0, `Node 1 received ${HUGE_LENGTH} entries in one append`);
-  const second = first.map((entry) => (entry.index > HUGE_MIDDLE ? { ...entry, term: 2 } : entry)).slice(0, -1);
-  receive(second, HUGE_LENGTH - 2, `Node 1 received an append that conflicts after entry ${HUGE_MIDDLE}`);
+  const log = new PaddedLog(context, long, { hasLargeEntries: long === 3 });
+  for (const step of STEPS) receive(node, log, step);
+  const commit = log.index(5);
+  node.answer(MessageType.MsgHeartbeat, 2, { commit });
+  node.expectStatus({ commit }, `Node 1 received a heartbeat with the commit index ${commit}`);
+}
+
+function receive(node: ScriptedNode, log: PaddedLog, { term, after, terms, commit, expected }: Step): void {
+  const previous = [log.index(after[0]), after[1]] as const;
+  const entries = log.entries(terms, after[0] + 1);
+  node.append(term, previous, entries, log.index(commit));
+  const what = `Node 1 received ${describeRuns(entries)} after ${previous.join('@')}, with commit ${log.index(commit)}`;
+  const response = node.node.takeMessages().findLast(({ msgType }) => msgType === MessageType.MsgAppendResponse);
+  const match = response?.reject === false ? response.index : undefined;
+
+  const found = node.node.inspect().log.entries;
+  const wanted = log.entries(expected.log);
+  checkManyEntries(found, wanted, 'log matching', `${what}. Its log`, () => ({
+    unsafe: lacksEntry(found, wanted.slice(0, match ?? 0)),
+  }));
+  const wantedMatch = expected.match === undefined ? undefined : log.index(expected.match);
+  const describe = (index?: number): string => (index === undefined ? 'a rejection' : `a match up to ${index}`);
+  check(
+    response !== undefined && match === wantedMatch,
+    'appends',
+    () => `${what}. Expected ${describe(wantedMatch)}, found ${response ? describe(match) : 'no response'}.`,
+    () => ({ unsafe: (match ?? 0) > (wantedMatch ?? 0) }),
+  );
+  node.expectStatus({ commit: log.index(expected.commit) }, what);
 }
 
 /** Node 2 acknowledges after this many proposals, before the limit of appends in flight is reached. */
 const PROPOSALS_PER_RESPONSE = 20;
 
-export async function proposesHugeLog(context: ScenarioContext): Promise<void> {
-  const node = await ScriptedNode.start(context, { members: [1, 2], property: 'commit' });
+/**
+ * Node 3 is silent during all proposals, and then catches up.
+ * @param hasMajority whether node 2 responds. If not, no proposal is committed until node 3 returns
+ */
+export async function proposesPaddedLog(context: ScenarioContext, hasMajority: boolean): Promise<void> {
+  const node = await ScriptedNode.start(context, { property: 'commit' });
   node.win();
-  node.acknowledge(2, 1);
+  for (const id of [2, 3]) node.acknowledge(id, 1);
   node.node.takeMessages();
-  const proposed = hugeLog(node.status.term).slice(1, HUGE_MIDDLE);
-  const appends: Message[] = [];
+  const log = new PaddedLog(context, 2, { hasLargeEntries: hasMajority, hasChanges: false });
+  const proposed = log.entries([node.status.term], 2);
+  const last = log.index(2);
+  const sent: Entry[] = [];
   for (const { index, data } of proposed) {
     node.node.propose(data);
-    if (index % PROPOSALS_PER_RESPONSE !== 0) continue;
-    appends.push(...takeAppends(node));
-    node.acknowledge(2, index);
+    if (index % PROPOSALS_PER_RESPONSE !== 0 && index !== last) continue;
+    node.tick(1);
+    for (const { entries } of takeAppends(node, 2)) sent.push(...entries);
+    if (hasMajority) node.acknowledge(2, index);
   }
-  const what = `A leader received ${proposed.length} proposals`;
+  const what = `A leader received ${quantity(proposed.length, 'proposal')}`;
   checkManyEntries(node.node.inspect().log.entries.slice(1), proposed, 'proposals', `${what}. Its log after the no-op`);
-  const sent = appends.flatMap(({ entries }) => entries);
-  checkManyEntries(sent, proposed, 'appends', `${what}, and no message was lost. Its appends`);
-  node.expectStatus({ commit: HUGE_MIDDLE }, `${what}, and all were acknowledged`);
+  if (hasMajority) checkManyEntries(sent, proposed, 'appends', `${what}, and node 2 responded. Its appends to node 2`);
+  node.expectStatus({ commit: hasMajority ? last : 1 }, `${what}. ${hasMajority ? 'Node 2' : 'Nobody'} responded`);
+  node.node.takeMessages();
+  const accepted = catchUp(node, { id: 3, match: 1 }).flat(2);
+  checkManyEntries(accepted, proposed, 'pipelining', `${what} while node 3 was silent. Then node 3 got`);
 }
 
 const LIMITS = [
@@ -70,16 +113,13 @@ const LIMITS = [
   { maxAppendBytes: 1, maxInflightAppends: 4_200 },
 ] as const;
 
-/** The number of round trips in which the follower gets no entry, after which the test stops waiting. */
-const IDLE_ROUND_TRIPS_MAX = 40;
-
-export async function sendsHugeLog(context: ScenarioContext): Promise<void> {
-  const earlier = hugeLog(1);
+export async function sendsPaddedLog(context: ScenarioContext): Promise<void> {
+  const earlier = new PaddedLog(context, 1, { hasLargeEntries: true }).entries([1, 2]);
   for (const config of LIMITS) {
     const node = await ScriptedNode.start(context, { storage: storageOfLog(earlier), property: 'commit', config });
     node.win();
-    const whole = [...earlier, makeEntry(node.status.term, HUGE_LENGTH + 1)];
-    const rounds = catchUp(node, whole.length);
+    const whole = [...earlier, makeEntry(node.status.term, earlier.length + 1)];
+    const rounds = catchUp(node, { id: 2, match: 0 });
     const what =
       `maxAppendBytes is ${config.maxAppendBytes}, maxInflightAppends is ${config.maxInflightAppends}, ` +
       `and a follower lacks all ${whole.length} entries`;
@@ -101,35 +141,33 @@ export async function sendsHugeLog(context: ScenarioContext): Promise<void> {
       'pipelining',
       () => `${what}. Expected ${most < least ? least : `at most ${limit}`} appends in flight at once, found ${most}.`,
     );
-    node.expectStatus({ commit: whole.length }, `${what}. It has acknowledged them`);
   }
-}
-
-/**
- * Plays node 2, whose log is empty. It answers all appends of a round trip with one response.
- * @returns for each round trip, the entries of each accepted append that has some
- */
-function catchUp(node: ScriptedNode, lastIndex: number): Entry[][][] {
-  const rounds: Entry[][][] = [];
-  let match = 0;
-  let idle = 0;
-  while (match < lastIndex && idle < IDLE_ROUND_TRIPS_MAX) {
-    const appends = takeAppends(node);
-    const accepted: Entry[][] = [];
-    for (const { index, entries } of appends) {
-      if (index !== match) continue;
-      accepted.push(entries);
-      match += entries.length;
-    }
-    rounds.push(accepted.filter(({ length }) => length > 0));
-    if (rounds.at(-1)!.length === 0) idle++;
-    if (appends.length === 0) node.answer(MessageType.MsgHeartbeatResponse, 2);
-    else if (accepted.length > 0) node.acknowledge(2, match);
-    else node.answer(MessageType.MsgAppendResponse, 2, { reject: true, index: match, logTerm: Math.min(match, 1) });
-  }
-  return rounds;
 }
 
 function dataBytes(entries: readonly Entry[]): number {
   return entries.reduce((sum, { data }) => sum + data.length, 0);
+}
+
+/** Both followers have all entries of earlier terms for a long time, but the appends with the no-op are lost. */
+export async function waitsForOwnEntry(context: ScenarioContext): Promise<void> {
+  const earlier = new PaddedLog(context, 2).entries([1, 2]);
+  const options = { storage: storageOfLog(earlier), property: 'commit', config: { maxAppendBytes: 1 } } as const;
+  const node = await ScriptedNode.start(context, options);
+  node.win();
+  const last = earlier.length;
+  for (const id of [2, 3]) {
+    node.answer(MessageType.MsgAppendResponse, id, { reject: true, index: last - 1, logTerm: earlier.at(-2)!.term });
+    node.acknowledge(id, last);
+  }
+  const ticks = padding(context, 'ticks');
+  for (let tick = 0; tick < ticks; tick++) {
+    node.tick(1);
+    node.answer(MessageType.MsgHeartbeatResponse, 2);
+    node.node.takeMessages();
+  }
+  node.acknowledge(2, last);
+  const what = `All members have had ${describeRuns(earlier)} for ${quantity(ticks, 'tick')}, but not the no-op`;
+  node.expectStatus({ commit: 0 }, what);
+  node.acknowledge(2, last + 1);
+  node.expectStatus({ commit: last + 1 }, `${what}. Then node 2 acknowledged the no-op`);
 }

@@ -6,6 +6,7 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { thesis } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { bytesOf } from '#kit/bytes';
@@ -13,6 +14,8 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import { appendRejection, heartbeatResponse, repeated, storageWith } from '#grader/parts/scenarios/raft/fake-messages';
 import { HEARTBEAT_TICKS, ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 import { quantity } from '#kit/quantity';
+
+import { recoversEveryTime, rejectsForLong, resendsForLong } from './replication-long-failures';
 
 const PROPERTY = 'pipelining';
 /** The `maxInflightAppends` of all groups here. */
@@ -23,6 +26,7 @@ const HEARTBEATS = 10;
 export const losses = gradedTest('lab2ab', 'losses', {
   title: 'A leader does not flood a silent follower with appends. When the follower responds, replication resumes',
   points: 1,
+  settings: [PADDING],
   references: thesis('section 10.2.2'),
   docsAnchor: 'pipelining',
   cases: () => [
@@ -35,6 +39,9 @@ export const losses = gradedTest('lab2ab', 'losses', {
     testCase('The acceptance of a later append ends probing, even if the probe is lost', laterResponseEndsProbing),
     testCase('A leader ignores an old rejection of entries that are acknowledged by now', oldRefusalIsIgnored),
     testCase('An old conflict hint does not make the leader resend acknowledged entries', refusalOfEarlierTerm),
+testCase('A leader keeps sending appends, however many of them are lost', resendsForLong, { each: [true, false], onlyWith: PADDING }),
+testCase('A leader recovers from each of many losses', recoversEveryTime, { onlyWith: PADDING }),
+testCase('A follower keeps responding, however many appends it rejects', rejectsForLong, { onlyWith: PADDING }),
   ],
 });
 

@@ -1,14 +1,15 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { APPEND_BYTES, INFLIGHT_APPENDS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { APPEND_BYTES, INFLIGHT_APPENDS } from '#grader/parts/scenarios/settings';
 import { thesis } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { check, checkEqual } from '#harness/scenario/check';
 import { type Message, MessageType } from '#kit/wire/raft';
 import { quantity } from '#kit/quantity';
 import { repeated } from '#grader/parts/scenarios/raft/fake-messages';
 import { HEARTBEAT_TICKS, ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 
-import { proposesHugeLog, sendsHugeLog } from './replication-huge-log';
+import { proposesPaddedLog, sendsPaddedLog } from './replication-huge-log';
 
 const PROPERTY = 'pipelining';
 
@@ -26,7 +27,7 @@ export const pipelining = gradedTest('lab2ab', 'pipelining', {
   title:
     'A leader limits the size and number of appends. It resends lost entries, but does not resend acknowledged entries',
   points: 1,
-  settings: [BATCH_BYTES, WINDOW, MANY_ITEMS],
+  settings: [BATCH_BYTES, WINDOW, PADDING],
   references: thesis('section 10.2.2'),
   docsAnchor: 'pipelining',
   cases: () => [
@@ -34,8 +35,8 @@ export const pipelining = gradedTest('lab2ab', 'pipelining', {
     testCase('A leader keeps maxInflightAppends appends in flight to a follower, but no more', inFlight),
     testCase('A follower catches up after one append or one response is lost', oneLost),
     testCase('An old response does not make the leader resend acknowledged entries', staleResponses),
-    testCase('A leader sends 10,000 entries within the limits of its appends', sendsHugeLog, { onlyWith: MANY_ITEMS }),
-    testCase('A leader replicates and commits thousands of proposals', proposesHugeLog, { onlyWith: MANY_ITEMS }),
+    testCase('A leader sends a huge log within the limits of its appends', sendsPaddedLog, { onlyWith: PADDING }),
+    testCase('A leader takes any number of proposals while followers are silent', proposesPaddedLog, { each: [true, false], onlyWith: PADDING }),
   ],
 });
 

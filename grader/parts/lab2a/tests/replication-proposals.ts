@@ -12,8 +12,10 @@ import { MessageType } from '#kit/wire/raft';
 import { heartbeat, storageWith } from '#grader/parts/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
+import { NODE_SITUATIONS } from '#grader/parts/scenarios/raft/situations';
 
 import { checkSameLog, readLog } from './read-log';
+import { refusesProposalAnywhere } from './replication-situations';
 import { groupWith } from './roles';
 
 const PROPERTY = 'proposals';
@@ -28,6 +30,7 @@ export const proposals = gradedTest('lab2ab', 'proposals', {
     testCase('Each proposal becomes the next entry, and reaches the followers unchanged', numbersEntries),
     testCase('A node that is not the leader rejects a proposal, and changes nothing', rejections),
     testCase('A leader rejects proposals only while it transfers its leadership', transfers),
+testCase('A follower rejects a proposal whether or not it knows a leader', refusesProposalAnywhere, { each: NODE_SITUATIONS }),
   ],
 });
 
