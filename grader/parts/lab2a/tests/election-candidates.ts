@@ -38,7 +38,10 @@ export const majorityOfVotes = gradedTest('lab2aa', 'majority-of-votes', {
       onlyWith: CONGRUENT_NUMBERS,
       isPart: true,
     }),
-testCase('A candidate keeps trying after many failed elections, and can still win', campaignsForLong, { onlyWith: PADDING, isPart: true }),
+    testCase('A candidate keeps trying after many failed elections, and can still win', campaignsForLong, {
+      onlyWith: PADDING,
+      isPart: true,
+    }),
   ],
 });
 

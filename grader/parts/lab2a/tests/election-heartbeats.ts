@@ -38,8 +38,15 @@ export const heartbeats = gradedTest('lab2aa', 'heartbeats', {
       onlyWith: CLUSTER_INPUTS,
       isPart: true,
     }),
-testCase('A member that is silent for a long time still gets every heartbeat', leadsSilentMember, { each: [true, false], onlyWith: PADDING, isPart: true }),
-testCase('A follower answers every heartbeat, and notices when they stop', followsForLong, { onlyWith: PADDING, isPart: true }),
+    testCase('A member that is silent for a long time still gets every heartbeat', leadsSilentMember, {
+      each: [true, false],
+      onlyWith: PADDING,
+      isPart: true,
+    }),
+    testCase('A follower answers every heartbeat, and notices when they stop', followsForLong, {
+      onlyWith: PADDING,
+      isPart: true,
+    }),
   ],
 });
 

@@ -57,7 +57,9 @@ export const higherTerm = gradedTest('lab2aa', 'higher-term', {
   cases: () => [
     testCase('A node becomes a follower in any higher term that it sees', followsHigherTerm, { each: DELIVERIES }),
     testCase('Stepping down clears progress and transferTarget', forgetsLeadership, { onlyWith: LATER_PARTS }),
-testCase('The rules for a higher term hold with and without a leader or a vote', laterTermAnywhere, { each: NODE_SITUATIONS }),
+    testCase('The rules for a higher term hold with and without a leader or a vote', laterTermAnywhere, {
+      each: NODE_SITUATIONS,
+    }),
   ],
 });
 
@@ -99,8 +101,13 @@ export const lowerTerm = gradedTest('lab2aa', 'lower-term', {
     testCase('A lower term changes nothing, but a request is answered', staysUnchanged, { each: DELIVERIES }),
     testCase('Heartbeats of a deposed leader do not restart the election timer', keepsItsTimer),
     testCase('A candidate does not count votes of an earlier term', ignoresOldVotes),
-testCase('The rules for a lower term hold with and without a leader or a vote', earlierTermAnywhere, { each: NODE_SITUATIONS }),
-testCase('A node rejects a request every time, however often it arrives', rejectsEveryTime, { each: NODE_SITUATIONS, onlyWith: PADDING }),
+    testCase('The rules for a lower term hold with and without a leader or a vote', earlierTermAnywhere, {
+      each: NODE_SITUATIONS,
+    }),
+    testCase('A node rejects a request every time, however often it arrives', rejectsEveryTime, {
+      each: NODE_SITUATIONS,
+      onlyWith: PADDING,
+    }),
   ],
 });
 

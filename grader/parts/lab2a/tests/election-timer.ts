@@ -34,7 +34,9 @@ export const electionTimer = gradedTest('lab2aa', 'election-timer', {
     testCase('A later term restarts the timer of a leader, and may restart that of others', newTerms),
     testCase('If a defeated candidate restarts its timer, it waits a whole timeout', lostElection),
     testCase('A node that grants the same vote again restarts its timer', repeatedGrant),
-testCase('In any role, only a granted vote or a leader restarts the timer within a term', currentTermAnywhere, { each: NODE_SITUATIONS }),
+    testCase('In any role, only a granted vote or a leader restarts the timer within a term', currentTermAnywhere, {
+      each: NODE_SITUATIONS,
+    }),
   ],
 });
 

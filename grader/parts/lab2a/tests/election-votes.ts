@@ -30,7 +30,7 @@ export const oneVote = gradedTest('lab2aa', 'one-vote', {
     testCase('A node votes for only one candidate per term, even after a restart', voterKeepsItsVote),
     testCase('A candidate has voted for itself, so it rejects all others in that term', candidateHasVoted),
     testCase('A voter tells huge ids and terms apart', votesOncePerCongruentTerm, { onlyWith: CONGRUENT_NUMBERS }),
-testCase('A node votes once in each of many terms', votesForLong, { onlyWith: PADDING }),
+    testCase('A node votes once in each of many terms', votesForLong, { onlyWith: PADDING }),
   ],
 });
 

@@ -92,8 +92,14 @@ export const conflicts = gradedTest('lab2ab', 'conflicts', {
   cases: () => [
     testCase('A follower needs the previous entry, and deletes only entries that conflict', receivesAppends),
     testCase('In any role, a node follows a current append and rejects an outdated one', anyRole, { each: ROLES }),
-testCase('With or without a leader or a vote, a node follows a current leader', followsLeaderAnywhere, { each: NODE_SITUATIONS, isPart: true }),
-testCase('With or without a leader, an old message changes neither log nor commit', ignoresOldTermAnywhere, { each: NODE_SITUATIONS, isPart: true }),
+    testCase('With or without a leader or a vote, a node follows a current leader', followsLeaderAnywhere, {
+      each: NODE_SITUATIONS,
+      isPart: true,
+    }),
+    testCase('With or without a leader, an old message changes neither log nor commit', ignoresOldTermAnywhere, {
+      each: NODE_SITUATIONS,
+      isPart: true,
+    }),
   ],
 });
 

@@ -49,7 +49,11 @@ export const logFunctions = gradedTest('lab2ab', 'log-functions', {
     return [
       testCase('After each random call, log.ts agrees with a model of the log', () => randomCalls(context, log)),
       testCase('The functions of log.ts handle all of 1,200 entries', () => checkLongLog(log, compacts)),
-      testCase('The hard cases of log.ts have the same results in a huge log', (_, long) => callsOnPaddedLog(context, log, long), { each: LONG_ENTRIES, onlyWith: PADDING }),
+      testCase(
+        'The hard cases of log.ts have the same results in a huge log',
+        (_, long) => callsOnPaddedLog(context, log, long),
+        { each: LONG_ENTRIES, onlyWith: PADDING },
+      ),
     ];
   },
 });

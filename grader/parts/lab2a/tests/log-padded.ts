@@ -88,7 +88,12 @@ class PaddedCalls {
     ] as const) {
       const found = printPosition(functions.findConflictByTerm(state, log.index(7), term));
       const expected = printPosition({ index: log.index(number), term: WINDOW[number - 3]! });
-      checkEqual(found, expected, 'backtracking', `${described}. findConflictByTerm(${log.index(7)}, ${term}): expected`);
+      checkEqual(
+        found,
+        expected,
+        'backtracking',
+        `${described}. findConflictByTerm(${log.index(7)}, ${term}): expected`,
+      );
     }
     for (const [i, term] of [1, ...WINDOW, undefined].entries()) {
       const index = log.index(2 + i);
@@ -125,7 +130,11 @@ class PaddedCalls {
     const index = committed + 1;
     functions.resetTo(state, index, 5);
     const indexes = { snapshotIndex: index, committed: index, applied: index, stable: index };
-    this.expectState(state, { ...indexes, snapshotTerm: 5, entries: [] }, `It gets more entries. Then resetTo(${index}, 5)`);
+    this.expectState(
+      state,
+      { ...indexes, snapshotTerm: 5, entries: [] },
+      `It gets more entries. Then resetTo(${index}, 5)`,
+    );
   }
 
   private newState(): LogState {

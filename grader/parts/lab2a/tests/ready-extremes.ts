@@ -15,7 +15,7 @@ import { makeEntry } from '#kit/raft/message';
 import { newRaftState } from '#kit/raft/new-state';
 import type { RaftState } from '#kit/raft/state';
 import { MemoryRaftStorage } from '#kit/raft/storage';
-import { type Entry, type Snapshot } from '#kit/wire/raft';
+import type { Entry, Snapshot } from '#kit/wire/raft';
 
 import { READY, entries, expectEntries, expectHardState } from './ready-expectations';
 

@@ -121,8 +121,19 @@ export function replacesPaddedLog(context: ScenarioContext, load: LoadFunctions)
   const what = `A ready had ${describeRuns(written)}. Before advance, a snapshot and ${describeRuns(following)} arrived`;
   const second = ready(state);
   const { snapshot } = second;
-  check(snapshot !== undefined, 'pending snapshot', () => `${what}. Expected the snapshot next, found none.`, alwaysUnsafe);
-  checkBytes(snapshot.data, patternedBytes(bytes), 'pending snapshot', 'The data of the snapshot in a ready', alwaysUnsafe);
+  check(
+    snapshot !== undefined,
+    'pending snapshot',
+    () => `${what}. Expected the snapshot next, found none.`,
+    alwaysUnsafe,
+  );
+  checkBytes(
+    snapshot.data,
+    patternedBytes(bytes),
+    'pending snapshot',
+    'The data of the snapshot in a ready',
+    alwaysUnsafe,
+  );
   expectToPersist(second.entries, following, `${what}. To persist then`);
   checkManyEntries(second.committedEntries, [], 'pending snapshot', `${what}. To apply together with the snapshot`);
   advance(state, second);
@@ -147,5 +158,10 @@ export function handsOutEveryTime(context: ScenarioContext, load: LoadFunctions)
     if (index < readies) receiveSnapshot(state, index + 1, EMPTY_BYTES);
     advance(state, done);
   }
-  checkEqual(hasReady(state), false, READY, `The last of ${readies} snapshots is installed. Expected hasReady to return`);
+  checkEqual(
+    hasReady(state),
+    false,
+    READY,
+    `The last of ${readies} snapshots is installed. Expected hasReady to return`,
+  );
 }

@@ -82,17 +82,29 @@ export const snapshotInReady = gradedTest('lab2ac', 'ready-with-snapshot', {
         onlyWith: ALL_FIELDS,
       }),
       testCase('A change by 2^32 causes a ready', () => noticesCongruentChanges(load), { onlyWith: CONGRUENT_NUMBERS }),
-      testCase('Readies omit nothing of a huge log that changes before advance', (_, long) => handsOutPaddedLog(context, load, long), { each: [1, 2, 3, 4], onlyWith: PADDING }),
-      testCase('A ready has all unstable entries, however large they are', () => handsOutLargestEntries(context, load), {
-        onlyWith: PADDING,
-      }),
+      testCase(
+        'Readies omit nothing of a huge log that changes before advance',
+        (_, long) => handsOutPaddedLog(context, load, long),
+        { each: [1, 2, 3, 4], onlyWith: PADDING },
+      ),
+      testCase(
+        'A ready has all unstable entries, however large they are',
+        () => handsOutLargestEntries(context, load),
+        {
+          onlyWith: PADDING,
+        },
+      ),
       testCase('A ready keeps near-duplicates apart', () => handsOutNearDuplicates(load), { onlyWith: ALL_FIELDS }),
       testCase("A ready with a snapshot has the node's own term and vote", (_, node) => keepsTermAndVote(load, node), {
         each: TERMS_AND_VOTES,
         onlyWith: ALL_FIELDS,
       }),
-      testCase('The rules for snapshots also hold for a huge log', () => replacesPaddedLog(context, load), { onlyWith: PADDING }),
-      testCase('Each of many readies in a row has exactly the new work', () => handsOutEveryTime(context, load), { onlyWith: PADDING }),
+      testCase('The rules for snapshots also hold for a huge log', () => replacesPaddedLog(context, load), {
+        onlyWith: PADDING,
+      }),
+      testCase('Each of many readies in a row has exactly the new work', () => handsOutEveryTime(context, load), {
+        onlyWith: PADDING,
+      }),
     ];
   },
 });

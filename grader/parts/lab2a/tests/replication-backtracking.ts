@@ -54,7 +54,11 @@ export const backtracking = gradedTest('lab2ab', 'backtracking', {
   casesAreParts: false,
   cases: () => [
     testCase('A follower whose log differs in many entries needs few messages', catchUp, { each: LOGS }),
-    testCase('A follower also catches up if a huge part of its log conflicts', replacesHugeLog, { each: [2, 4], onlyWith: PADDING, isPart: true }),
+    testCase('A follower also catches up if a huge part of its log conflicts', replacesHugeLog, {
+      each: [2, 4],
+      onlyWith: PADDING,
+      isPart: true,
+    }),
   ],
 });
 

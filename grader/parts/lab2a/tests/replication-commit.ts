@@ -38,7 +38,9 @@ export const commitBounds = gradedTest('lab2ab', 'commit-bounds', {
     testCase('A follower tells apart indexes and terms that are equal modulo 2^32', appendsCongruentEntries, {
       onlyWith: CONGRUENT_NUMBERS,
     }),
-    testCase('A follower follows the same rules if its log or an append is huge', receivesPaddedLogs, { onlyWith: PADDING }),
+    testCase('A follower follows the same rules if its log or an append is huge', receivesPaddedLogs, {
+      onlyWith: PADDING,
+    }),
     testCase('With any commit index, a heartbeat names the leader and restarts the timer', followsHeartbeat, {
       each: [1, 2, 4],
       onlyWith: CLUSTER_INPUTS,

@@ -25,7 +25,9 @@ export const figure8 = gradedTest('lab2ab', 'figure-8', {
   cases: () => [
     testCase('A majority does not commit an entry of an earlier term: it can still be replaced', overwritten),
     testCase("An entry of an earlier term is committed together with the leader's own entry", committed),
-testCase('Neither many entries nor a long wait commit an entry of an earlier term', waitsForOwnEntry, { onlyWith: PADDING }),
+    testCase('Neither many entries nor a long wait commit an entry of an earlier term', waitsForOwnEntry, {
+      onlyWith: PADDING,
+    }),
   ],
 });
 

@@ -30,7 +30,8 @@ export async function resendsForLong(context: ScenarioContext, isProbing: boolea
     check(
       takeAppends(node, 2).length > 0,
       PROPERTY,
-      () => `All appends to node 2 are lost. Expected another one after its response to heartbeat ${count}, found none.`,
+      () =>
+        `All appends to node 2 are lost. Expected another one after its response to heartbeat ${count}, found none.`,
     );
   }
   catchUp(node, { id: 2, match: isProbing ? 0 : 1 });

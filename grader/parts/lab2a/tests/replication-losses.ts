@@ -39,9 +39,12 @@ export const losses = gradedTest('lab2ab', 'losses', {
     testCase('The acceptance of a later append ends probing, even if the probe is lost', laterResponseEndsProbing),
     testCase('A leader ignores an old rejection of entries that are acknowledged by now', oldRefusalIsIgnored),
     testCase('An old conflict hint does not make the leader resend acknowledged entries', refusalOfEarlierTerm),
-testCase('A leader keeps sending appends, however many of them are lost', resendsForLong, { each: [true, false], onlyWith: PADDING }),
-testCase('A leader recovers from each of many losses', recoversEveryTime, { onlyWith: PADDING }),
-testCase('A follower keeps responding, however many appends it rejects', rejectsForLong, { onlyWith: PADDING }),
+    testCase('A leader keeps sending appends, however many of them are lost', resendsForLong, {
+      each: [true, false],
+      onlyWith: PADDING,
+    }),
+    testCase('A leader recovers from each of many losses', recoversEveryTime, { onlyWith: PADDING }),
+    testCase('A follower keeps responding, however many appends it rejects', rejectsForLong, { onlyWith: PADDING }),
   ],
 });
 

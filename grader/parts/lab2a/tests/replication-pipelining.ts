@@ -36,7 +36,10 @@ export const pipelining = gradedTest('lab2ab', 'pipelining', {
     testCase('A follower catches up after one append or one response is lost', oneLost),
     testCase('An old response does not make the leader resend acknowledged entries', staleResponses),
     testCase('A leader sends a huge log within the limits of its appends', sendsPaddedLog, { onlyWith: PADDING }),
-    testCase('A leader takes any number of proposals while followers are silent', proposesPaddedLog, { each: [true, false], onlyWith: PADDING }),
+    testCase('A leader takes any number of proposals while followers are silent', proposesPaddedLog, {
+      each: [true, false],
+      onlyWith: PADDING,
+    }),
   ],
 });
 

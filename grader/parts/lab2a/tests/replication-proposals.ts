@@ -30,7 +30,9 @@ export const proposals = gradedTest('lab2ab', 'proposals', {
     testCase('Each proposal becomes the next entry, and reaches the followers unchanged', numbersEntries),
     testCase('A node that is not the leader rejects a proposal, and changes nothing', rejections),
     testCase('A leader rejects proposals only while it transfers its leadership', transfers),
-testCase('A follower rejects a proposal whether or not it knows a leader', refusesProposalAnywhere, { each: NODE_SITUATIONS }),
+    testCase('A follower rejects a proposal whether or not it knows a leader', refusesProposalAnywhere, {
+      each: NODE_SITUATIONS,
+    }),
   ],
 });
 

@@ -1,12 +1,13 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { APPEND_LIMITS } from '#grader/parts/scenarios/raft/election-settings';
 import { returningLeadersCase } from '#grader/parts/scenarios/raft/returning-leaders';
-import { CLUSTER_INPUTS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import { bytesOf } from '#kit/bytes';
 import { ascending } from '#kit/raft/conf-state';
@@ -16,7 +17,8 @@ import { addNode, foundersStorage, logStart } from '#grader/parts/scenarios/raft
 
 import { needsRemainingMembers } from './candidate-removes';
 import { countsVotesInAnyOrder } from './drawn-election';
-import { findsChangeInHugeLog } from './extremes';
+import { findsChangeInHugeLog } from './huge-logs';
+import { waitsForLong } from './long-failures';
 import { MemberNode } from './member-node';
 import { SEARCHES, type Search, afterReplacedEntries } from './replaced-entries';
 import { OFFSETS } from './settings';
@@ -28,7 +30,7 @@ export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applyin
     'A node applies all committed changes before it starts an election. It then uses the new list of members to ' +
     'ask for votes',
   points: 2,
-  settings: [...OFFSETS, ...APPEND_LIMITS, MANY_ITEMS, CLUSTER_INPUTS],
+  settings: [...OFFSETS, ...APPEND_LIMITS, PADDING, CLUSTER_INPUTS],
   references: thesis('section 4.1'),
   docsAnchor: 'elections-after-a-change',
   recordsName: true,
@@ -41,7 +43,7 @@ export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applyin
     testCase('A change that is not known to be committed does not prevent an election', notCommitted),
     testCase('A node that may not campaign yet still resets its election timer', timerRestarts),
     testCase('An append with a change also commits the previous change', commitComesWithNextChange),
-    testCase('mayCampaign finds a change anywhere in a huge log', findsChangeInHugeLog, { onlyWith: MANY_ITEMS }),
+    testCase('mayCampaign finds a change anywhere in a huge log', findsChangeInHugeLog, { onlyWith: PADDING }),
     testCase('A change that has replaced another entry also delays an election', waitsForReplacement, {
       each: SEARCHES,
       onlyWith: CLUSTER_INPUTS,
@@ -51,6 +53,10 @@ export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applyin
       onlyWith: CLUSTER_INPUTS,
     }),
     testCase('Only the votes of a majority elect a candidate that applies a change', countsVotesInAnyOrder),
+    testCase('A node that may not campaign waits, however long that takes', waitsForLong, {
+      each: [false, true],
+      onlyWith: PADDING,
+    }),
   ],
 });
 

@@ -3,10 +3,12 @@ import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { paper } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { ConfChange } from '#kit/wire/raft';
 import { removeNode } from '#grader/parts/scenarios/raft/changes';
 
+import { removesFromHugeLog } from './huge-logs';
 import { MemberNode } from './member-node';
 import { OFFSETS } from './settings';
 
@@ -22,7 +24,7 @@ export const commitByRemoval = gradedTest('lab3a', 'commit-through-removal', {
     'After a removal, the leader immediately commits the entries that are stored on a majority of the remaining ' +
     'members',
   points: 2,
-  settings: [...OFFSETS, CLUSTER_INPUTS],
+  settings: [...OFFSETS, CLUSTER_INPUTS, PADDING],
   references: paper('sections 5.3 and 6'),
   docsAnchor: 'applying-a-change',
   recordsName: true,
@@ -30,6 +32,10 @@ export const commitByRemoval = gradedTest('lab3a', 'commit-through-removal', {
     testCase('Removing a member that lacks an entry can commit that entry', removesLagging, { each: [4, 6] }),
     testCase("A removed follower's copy of an entry does not count", removesHolder, { each: LAST_FOLLOWERS }),
     testCase("A removed leader's copy does not count", removesHolder, { each: [LEADER], onlyWith: CLUSTER_INPUTS }),
+    testCase('The same rules hold for a huge number of entries', removesFromHugeLog, {
+      each: [1, 2, 4],
+      onlyWith: PADDING,
+    }),
   ],
 });
 

@@ -1,10 +1,12 @@
-import { check, checkEqual, checkRefused } from '#harness/scenario/check';
+import { check, checkEqual, checkRefused, checkSame } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { bytesOf } from '#kit/bytes';
 import { type ConfChange, type Message, MessageType } from '#kit/wire/raft';
 import { quantity } from '#kit/quantity';
 import { describeConfChange } from '#kit/raft/message';
 import type { MemberGroup } from '#grader/parts/scenarios/raft/member-group';
+
+import type { MemberNode } from './member-node';
 
 /** Checks that the leader rejects a change: its log is unchanged, and it sends nothing. */
 export async function expectChangeRefused(
@@ -129,4 +131,13 @@ export function expectSilent(group: MemberGroup, since: number, property: Proper
     () => `${when}. Expected no messages, found ${found.length}, the first of type ${MessageType[found[0]!.msgType]}.`,
     () => ({ actors: [`node ${found[0]!.from}`] }),
   );
+}
+
+/** Takes the node's messages, and checks who is told to campaign. */
+export function expectTimeoutNow({ node }: MemberNode, expected: readonly number[], when: string): void {
+  const receivers = node.takeMessages().flatMap(({ msgType, to }) => (msgType === MessageType.MsgTimeoutNow ? to : []));
+  checkSame([...new Set(receivers)], expected, 'leader transfer', {
+    print: (ids) => (ids.length === 0 ? 'no node' : `node ${ids.join(', ')}`),
+    message: (wanted, found) => `${when}. Expected a MsgTimeoutNow to ${wanted}, found one to ${found}.`,
+  });
 }

@@ -1,80 +1,18 @@
 /**
- * Goal: changes and transfers depend on the whole log, and on whole ids and indexes. Method: give one node a huge log,
- * or members whose ids are equal modulo 2^32.
+ * Goal: changes and transfers depend on whole ids and indexes, and on the configured timeouts. Method: give one node
+ * members whose ids are equal modulo 2^32, or extreme timeouts.
  */
 import { addNode, foundersStorage, removeNode } from '#grader/parts/scenarios/raft/changes';
-import { changeEntry } from '#grader/parts/scenarios/raft/drawn-storage';
-import {
-  EXTREME_TIMEOUTS,
-  GROUP_SIZES,
-  HUGE_LENGTH,
-  HUGE_MIDDLE,
-  MODULUS,
-  congruentIds,
-  hugeLog,
-  storageOfLog,
-} from '#grader/parts/scenarios/raft/extremes';
-import { checkEqual, checkRefused, checkSame } from '#harness/scenario/check';
+import { EXTREME_TIMEOUTS, GROUP_SIZES, MODULUS, congruentIds } from '#grader/parts/scenarios/raft/extremes';
+import { checkEqual, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import { describeConfChange } from '#kit/raft/message';
 import { type ConfChange, MessageType } from '#kit/wire/raft';
 
-import { expectAccepted } from './expectations';
+import { expectAccepted, expectTimeoutNow } from './expectations';
 import { MemberNode } from './member-node';
-
-function propose({ node }: MemberNode, change: ConfChange): number {
-  return node.proposeConfChange(change, bytesOf('change')).index;
-}
-
-export async function findsChangeInHugeLog(context: ScenarioContext): Promise<void> {
-  const log = hugeLog(1);
-  for (const index of [1, HUGE_MIDDLE, HUGE_LENGTH, undefined]) {
-    const entries = index === undefined ? log : log.with(index - 1, changeEntry(1, index, addNode(4)));
-    const { node } = await MemberNode.start(context, { storage: storageOfLog(entries, HUGE_LENGTH) });
-    const change = index === undefined ? 'none is a change' : `entry ${index} is a change`;
-    const what = `${HUGE_LENGTH} entries are committed and not applied, and ${change}. Expected mayCampaign to return`;
-    // If the log has a change, the only wrong answer lets the node campaign.
-    const campaignsWithOldMembers = index !== undefined;
-    checkEqual(node.mayCampaign(), index === undefined, 'campaigns of members', what, undefined, () => ({
-      unsafe: campaignsWithOldMembers,
-    }));
-  }
-}
-
-export async function inheritsChangeInHugeLog(context: ScenarioContext): Promise<void> {
-  const log = hugeLog(1);
-  for (const index of [HUGE_MIDDLE, HUGE_LENGTH]) {
-    const storage = storageOfLog(log.with(index - 1, changeEntry(1, index, addNode(4))), index - 1);
-    storage.setAppliedIndex(index === HUGE_LENGTH ? index - 1 : 0);
-    const node = await MemberNode.start(context, { storage });
-    node.win();
-    const what = `A new leader has ${HUGE_LENGTH} entries, and has not applied the change at ${index}: another change`;
-    await checkRefused('ConfChangeRefused', 'one change at a time', what, () => propose(node, addNode(5)));
-  }
-}
-
-/** Takes the node's messages, and checks who is told to campaign. */
-function expectTimeoutNow({ node }: MemberNode, expected: readonly number[], when: string): void {
-  const receivers = node.takeMessages().flatMap(({ msgType, to }) => (msgType === MessageType.MsgTimeoutNow ? to : []));
-  checkSame([...new Set(receivers)], expected, 'leader transfer', {
-    print: (ids) => (ids.length === 0 ? 'no node' : `node ${ids.join(', ')}`),
-    message: (wanted, found) => `${when}. Expected a MsgTimeoutNow to ${wanted}, found one to ${found}.`,
-  });
-}
-
-export async function transfersHugeLog(context: ScenarioContext): Promise<void> {
-  const node = await MemberNode.start(context, { storage: storageOfLog(hugeLog(1)) });
-  node.win();
-  node.acknowledge(2, 1);
-  node.node.transferLeader(2);
-  node.acknowledge(2, HUGE_LENGTH);
-  const what = `A transfer began when its target lacked ${HUGE_LENGTH} entries`;
-  expectTimeoutNow(node, [], `${what}. It still lacks one`);
-  node.acknowledge(2, HUGE_LENGTH + 1);
-  expectTimeoutNow(node, [2], `${what}. It has caught up`);
-}
 
 export async function transfersToCongruentId(context: ScenarioContext): Promise<void> {
   const members = congruentIds(5);
@@ -102,8 +40,8 @@ export async function proposesCongruentIds(context: ScenarioContext): Promise<vo
     for (const possible of [addNode(stranger), removeNode(member)]) {
       const node = await MemberNode.lead(context, members);
       for (const change of [addNode(member), removeNode(stranger)])
-        await checkRefused('ConfChangeRefused', property, what(change), () => propose(node, change));
-      expectAccepted(property, what(possible), () => propose(node, possible));
+        await checkRefused('ConfChangeRefused', property, what(change), () => node.proposeChange(change));
+      expectAccepted(property, what(possible), () => node.proposeChange(possible));
     }
   }
 }

@@ -1,7 +1,7 @@
 import { ScriptedNode, type ScriptedNodeOptions, loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
-import type { Entry, Message } from '#kit/wire/raft';
+import { ConfChange, type Entry, type Message } from '#kit/wire/raft';
 import { foundersStorage, logStart } from '#grader/parts/scenarios/raft/changes';
 import { appendLimits } from '#grader/parts/scenarios/raft/election-settings';
 
@@ -47,6 +47,11 @@ export class MemberNode extends ScriptedNode {
   receive(term: number, entries: readonly Entry[], commit: number): void {
     const { lastIndex } = this.status;
     this.append(term, [lastIndex, this.node.termAt(lastIndex)!], entries, commit);
+  }
+
+  /** Proposes a change, with the data that the driver applies. @returns the index of its entry */
+  proposeChange(change: ConfChange): number {
+    return this.node.proposeConfChange(change, ConfChange.encode(change).finish()).index;
   }
 
   /** Handles all readies and returns their messages. */

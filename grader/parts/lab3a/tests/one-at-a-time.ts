@@ -1,16 +1,18 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { CLUSTER_INPUTS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { thesis } from '#grader/parts/scenarios/references';
 import { checkEqual, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import { ConfChange, EntryType, MessageType } from '#kit/wire/raft';
 import { addNode, removeNode } from '#grader/parts/scenarios/raft/changes';
 import { MemberGroup } from '#grader/parts/scenarios/raft/member-group';
 
-import { inheritsChangeInHugeLog } from './extremes';
 import { catchUp, expectChangeAccepted, expectChangeRefused, expectProposalAccepted } from './expectations';
+import { inheritsChangeInHugeLog } from './huge-logs';
+import { blocksForLong } from './long-failures';
 import { MemberNode } from './member-node';
 import { SEARCHES, type Search, afterReplacedEntries } from './replaced-entries';
 import { GROUP_SETTINGS } from './settings';
@@ -22,7 +24,7 @@ export const oneAtATime = gradedTest('lab3a', 'one-change-at-a-time', {
     'Every leader, even a new leader, refuses a change until the previous change is applied. Ordinary proposals are ' +
     'still accepted',
   points: 3,
-  settings: [...GROUP_SETTINGS, MANY_ITEMS, CLUSTER_INPUTS],
+  settings: [...GROUP_SETTINGS, PADDING, CLUSTER_INPUTS],
   references: thesis('section 4.1'),
   docsAnchor: 'one-change-at-a-time',
   cases: () => [
@@ -32,10 +34,13 @@ export const oneAtATime = gradedTest('lab3a', 'one-change-at-a-time', {
     testCase('A new leader accepts a change once it has applied its whole log', newLeaderAppliesFirst),
     testCase('A new leader refuses changes until it has applied all entries of earlier terms', partlyApplied),
     testCase('A change that another leader has overwritten blocks nothing', overwritten),
-    testCase("A change in a new leader's huge log blocks the next", inheritsChangeInHugeLog, { onlyWith: MANY_ITEMS }),
+    testCase("A change in a new leader's huge log blocks the next", inheritsChangeInHugeLog, { onlyWith: PADDING }),
     testCase('A change that has replaced another entry blocks the next change', inheritsReplacement, {
       each: SEARCHES,
       onlyWith: CLUSTER_INPUTS,
+    }),
+    testCase('A change blocks the next one until it is applied, however long that takes', blocksForLong, {
+      onlyWith: PADDING,
     }),
   ],
 });

@@ -1,11 +1,12 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CONGRUENT_NUMBERS, patternedBytes } from '#grader/parts/scenarios/raft/extremes';
 import { awkwardValues } from '#grader/parts/scenarios/awkward-data';
-import { CLUSTER_INPUTS, ID_OFFSET, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/parts/scenarios/settings';
 import { thesis } from '#grader/parts/scenarios/references';
 import { equalValues } from '#harness/checkers/difference';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#kit/limits';
@@ -19,6 +20,7 @@ import { proposesCongruentIds } from './extremes';
 import { catchUp, expectAccepted, expectChangeAccepted, expectChangeRefused } from './expectations';
 import { MemberNode } from './member-node';
 import { proposesLargeIds } from './large-ids';
+import { changesEveryTime } from './long-failures';
 import { GROUP_SETTINGS } from './settings';
 
 const PROPERTY = 'proposing a change';
@@ -28,7 +30,7 @@ export const proposing = gradedTest('lab3a', 'propose-change', {
     "Only a leader appends a membership change, and the entry holds the host's data. A change without effect is " +
     'refused',
   points: 2,
-  settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS, MANY_ITEMS, CLUSTER_INPUTS],
+  settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS, PADDING, CLUSTER_INPUTS],
   references: thesis('section 4.1'),
   docsAnchor: 'proposing-a-change',
   cases: () => [
@@ -42,11 +44,12 @@ export const proposing = gradedTest('lab3a', 'propose-change', {
     testCase('A leader accepts all possible changes, even its own removal', possibleChanges),
     testCase('The rules for changes also hold for very large ids', proposesLargeIds, { onlyWith: ID_OFFSET }),
     testCase('Ids that differ by 2^32 name different nodes', proposesCongruentIds, { onlyWith: CONGRUENT_NUMBERS }),
-    testCase('The entry of a change holds even very large data', entryOfLargeChange, { onlyWith: MANY_ITEMS }),
+    testCase('The entry of a change holds even very large data', entryOfLargeChange, { onlyWith: PADDING }),
     testCase('A leader accepts a change even if it is busy and followers are down', whileBusy, {
       each: SITUATIONS,
       onlyWith: CLUSTER_INPUTS,
     }),
+    testCase('A leader accepts and applies each of many changes in a row', changesEveryTime, { onlyWith: PADDING }),
   ],
 });
 
@@ -79,7 +82,7 @@ async function entryOfChange(context: ScenarioContext, data: Uint8Array): Promis
 }
 
 async function entryOfLargeChange(context: ScenarioContext): Promise<void> {
-  await entryOfChange(context, patternedBytes(MAX_BATCH_BYTES));
+  await entryOfChange(context, patternedBytes(1_024 * padding(context, 'KiB of data', MAX_BATCH_BYTES / 1_024)));
 }
 
 async function onlyLeader(context: ScenarioContext): Promise<void> {

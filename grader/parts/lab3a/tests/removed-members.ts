@@ -5,13 +5,17 @@ import { ALL_FIELDS, ID_OFFSET } from '#grader/parts/scenarios/settings';
 import { thesis } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
+import { NODE_SITUATIONS } from '#grader/parts/scenarios/raft/situations';
 import { compareStatus } from '#harness/scenario/raft/describe-status';
 import { type Message, MessageType } from '#kit/wire/raft';
 import { MemberGroup } from '#grader/parts/scenarios/raft/member-group';
 import { quantity } from '#kit/quantity';
 
 import { groupWithLargeIds } from './large-ids';
+import { ignoresForLong } from './long-failures';
 import { GROUP_SETTINGS } from './settings';
+import { ignoresOnlyStrangers } from './situations';
 import { ignoresStrangerWithExtremeTimeouts } from './extremes';
 
 const PROPERTY = 'removed members';
@@ -28,7 +32,7 @@ function requestIn(group: MemberGroup, envelope: Envelope): Message {
 export const removedMembers = gradedTest('lab3a', 'removed-member-campaigns', {
   title: 'While a node has a leader, the node ignores vote requests from removed members, but not from current members',
   points: 2,
-  settings: [...GROUP_SETTINGS, ID_OFFSET, { ...ALL_FIELDS, values: [true, false] }],
+  settings: [...GROUP_SETTINGS, ID_OFFSET, { ...ALL_FIELDS, values: [true, false] }, PADDING],
   references: thesis('section 4.2.3'),
   docsAnchor: 'removed-members',
   cases: () => [
@@ -40,6 +44,13 @@ export const removedMembers = gradedTest('lab3a', 'removed-member-campaigns', {
     testCase("A non-member with an id like a member's is ignored", ignoresSimilarId, { onlyWith: ID_OFFSET }),
     testCase('A follower ignores non-members for exactly electionTicks', ignoresStrangerWithExtremeTimeouts, {
       onlyWith: ALL_FIELDS,
+    }),
+    testCase("In any role, only a non-member's vote request is ignored, and only with a leader", ignoresOnlyStrangers, {
+      each: NODE_SITUATIONS,
+    }),
+    testCase('A node with a leader ignores a removed member, however often it campaigns', ignoresForLong, {
+      each: [true, false],
+      onlyWith: PADDING,
     }),
   ],
 });

@@ -4,6 +4,8 @@ import { thesis } from '#grader/parts/scenarios/references';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
+import { NODE_SITUATIONS } from '#grader/parts/scenarios/raft/situations';
 import { compareStatus } from '#harness/scenario/raft/describe-status';
 import { quantity } from '#kit/quantity';
 import { ascending } from '#kit/raft/conf-state';
@@ -12,7 +14,9 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import { removeNode } from '#grader/parts/scenarios/raft/changes';
 import { MemberGroup } from '#grader/parts/scenarios/raft/member-group';
 
+import { campaignsEveryTime } from './long-failures';
 import { GROUP_SETTINGS } from './settings';
+import { timeoutNowAnywhere } from './situations';
 
 const PROPERTY = 'timeout now';
 
@@ -21,7 +25,7 @@ export const timeoutNow = gradedTest('lab3a', 'timeout-now', {
     'A follower starts an election at once on MsgTimeoutNow, unless the message is stale. Leaders and non-members ' +
     'ignore the message',
   points: 2,
-  settings: [...GROUP_SETTINGS, CLUSTER_INPUTS],
+  settings: [...GROUP_SETTINGS, CLUSTER_INPUTS, PADDING],
   references: thesis('section 3.10'),
   docsAnchor: 'timeout-now',
   cases: () => [
@@ -33,6 +37,10 @@ export const timeoutNow = gradedTest('lab3a', 'timeout-now', {
     testCase('A follower also starts an election if the sender is no longer a member', afterRemovalOfSender, {
       onlyWith: CLUSTER_INPUTS,
     }),
+    testCase('With or without a leader or a vote, only a stale MsgTimeoutNow is ignored', timeoutNowAnywhere, {
+      each: NODE_SITUATIONS,
+    }),
+    testCase('A follower obeys each of many MsgTimeoutNow', campaignsEveryTime, { onlyWith: PADDING }),
   ],
 });
 

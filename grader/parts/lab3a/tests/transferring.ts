@@ -1,19 +1,21 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { appendRejection } from '#grader/parts/scenarios/raft/fake-messages';
-import { CLUSTER_INPUTS, ID_OFFSET, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/parts/scenarios/settings';
 import { thesis } from '#grader/parts/scenarios/references';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { makeMessage } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
 import { MemberGroup } from '#grader/parts/scenarios/raft/member-group';
 
 import { SITUATIONS, type Situation, busyLeader, describeSituation } from './busy-leader';
-import { transfersHugeLog } from './extremes';
 import { catchUp, sentTo } from './expectations';
+import { transfersHugeLog } from './huge-logs';
 import { transfersToLargeId } from './large-ids';
+import { transfersEveryTime } from './long-failures';
 import { GROUP_SETTINGS } from './settings';
 
 const PROPERTY = 'leader transfer';
@@ -21,7 +23,7 @@ const PROPERTY = 'leader transfer';
 export const transferring = gradedTest('lab3a', 'transfer-leader', {
   title: 'In a transfer, the target first gets all missing entries, and then becomes the leader at once',
   points: 2,
-  settings: [...GROUP_SETTINGS, ID_OFFSET, MANY_ITEMS, CLUSTER_INPUTS],
+  settings: [...GROUP_SETTINGS, ID_OFFSET, PADDING, CLUSTER_INPUTS],
   references: thesis('section 3.10'),
   docsAnchor: 'transferring-the-leadership',
   cases: () => [
@@ -33,12 +35,13 @@ export const transferring = gradedTest('lab3a', 'transfer-leader', {
     testCase('A new member that has not received any message can be the target', newMember),
     testCase('The leader executes a MsgTransferLeader, and a follower ignores it', askedByTarget),
     testCase('A member with a very large id can be the target', transfersToLargeId, { onlyWith: ID_OFFSET }),
-    testCase('A target that lacks a huge log must get all of it first', transfersHugeLog, { onlyWith: MANY_ITEMS }),
+    testCase('A target that lacks a huge log must get all of it first', transfersHugeLog, { onlyWith: PADDING }),
     testCase('A transfer works when all entries are compacted', afterCompaction, { onlyWith: CLUSTER_INPUTS }),
     testCase("A busy leader waits for the target's log, and for nothing else", whileBusy, {
       each: SITUATIONS,
       onlyWith: CLUSTER_INPUTS,
     }),
+    testCase('A transfer after many failed ones is like the first', transfersEveryTime, { onlyWith: PADDING }),
   ],
 });
 

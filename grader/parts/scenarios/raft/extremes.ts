@@ -4,9 +4,7 @@ import { checkSame } from '#harness/scenario/check';
 import type { Setting } from '#harness/scenario/settings';
 import type { Property } from '#harness/verdict/property';
 import type { DescribeSubject } from '#harness/verdict/subject';
-import { MAX_BATCH_BYTES } from '#kit/limits';
 import { quantity } from '#kit/quantity';
-import { makeEntry } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import type { Entry } from '#kit/wire/raft';
 
@@ -29,21 +27,6 @@ export function congruentIds(count: number): number[] {
   return Array.from({ length: count }, (_, i) => 1 + i * MODULUS);
 }
 
-export const HUGE_LENGTH = 10_000;
-
-/** More than 4,096 entries, and more than 4 MiB, lie on each side of this index. */
-export const HUGE_MIDDLE = 4_500;
-
-const SMALL_BYTES = 1_000;
-
-/** The sizes of the large entries, by index. The small entries before the first of them exceed 4 MiB. */
-const LARGE_BYTES = new Map([
-  [4_400, MAX_BATCH_BYTES],
-  [9_100, 70_000],
-  [9_200, 1_100_000],
-  [9_300, 4_200_000],
-]);
-
 /** Bytes whose period is a prime, so that a piece at the wrong position differs. */
 export function patternedBytes(length: number): Uint8Array {
   const period = 251;
@@ -51,18 +34,6 @@ export function patternedBytes(length: number): Uint8Array {
   for (let i = 0; i < Math.min(period, length); i++) bytes[i] = i + 1;
   for (let filled = period; filled < length; filled *= 2) bytes.copyWithin(filled, 0, filled);
   return bytes;
-}
-
-/** Entries 1 to `HUGE_LENGTH` of one term. No two have the same data. */
-export function hugeLog(term: number): Entry[] {
-  const small = patternedBytes(SMALL_BYTES);
-  return Array.from({ length: HUGE_LENGTH }, (_, i) => {
-    const large = LARGE_BYTES.get(i + 1);
-    const data = large === undefined ? small.slice() : patternedBytes(large);
-    data[0] = i >> 8;
-    data[data.length - 1] = i;
-    return makeEntry(term, i + 1, data);
-  });
 }
 
 /** The storage of a member of the group of nodes 1, 2 and 3, in the term of its last entry. */

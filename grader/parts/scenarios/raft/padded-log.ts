@@ -82,9 +82,14 @@ export class PaddedLog {
 
 /** `1@1 to 102@1, 103@2`: the first and the last entry of each term. */
 export function describeRuns(entries: readonly Entry[]): string {
-  const runs = [...Map.groupBy(entries, ({ term }) => term)].map(([term, run]) =>
-    run.length === 1 ? `${run[0]!.index}@${term}` : `${run[0]!.index}@${term} to ${run.at(-1)!.index}@${term}`,
-  );
+  const runs: string[] = [];
+  let start = 0;
+  for (let i = 0; i < entries.length; i++) {
+    const { index, term } = entries[i]!;
+    if (entries[i + 1]?.term === term) continue;
+    runs.push(i === start ? `${index}@${term}` : `${entries[start]!.index}@${term} to ${index}@${term}`);
+    start = i + 1;
+  }
   return runs.join(', ') || 'no entries';
 }
 
