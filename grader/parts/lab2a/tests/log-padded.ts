@@ -38,7 +38,7 @@ const APPENDS: readonly Append[] = [
   { after: [3, 1], terms: [4], result: 4, window: [1, 4], stable: 3 },
   { after: [4, 1], terms: [3, 4, 4], result: 7, window: [1, 1, 3, 4, 4], stable: 5 },
   { after: [5, 3], terms: [3, 3], result: 7, window: [1, 1, 3, 3, 3] },
-  { after: [4, 2], terms: [3, 3, 3], result: undefined },
+  { after: [4, 2], terms: [2, 2, 4], result: undefined },
   { after: [7, 3], terms: [3], result: undefined },
 ];
 

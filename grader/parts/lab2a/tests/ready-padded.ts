@@ -45,7 +45,7 @@ export function handsOutPaddedLog(context: ScenarioContext, load: LoadFunctions,
   expectToPersist(first.entries, written, `${start}. To persist`);
   expectMessages(first, messages, `${messages.length} messages wait`);
 
-  const replaced = log.entries([1, 1, 2, 2]);
+  const replaced = [...written.slice(0, log.index(2)), ...log.entries([2, 2], 3)];
   const commit = log.index(4);
   const later = makeMessage(MessageType.MsgAppendResponse, 3, { index: commit });
   state.term = 2;
