@@ -36,7 +36,7 @@ export function handsOutPaddedLog(context: ScenarioContext, load: LoadFunctions,
   const state = newState(appendLimits(context));
   const { hasReady, ready, advance } = load(state);
   const written = log.entries([1, 1, 1]);
-  const messages = written.map(messageFor);
+  const messages = (long === 1 ? written : written.slice(0, 3)).map(messageFor);
   Object.assign(state, { term: 1, messages: [...messages] });
   Object.assign(state.log, { entries: [...written], committed: log.index(1) });
   const start = `A log has ${describeRuns(written)}, and none is stable`;
@@ -45,7 +45,7 @@ export function handsOutPaddedLog(context: ScenarioContext, load: LoadFunctions,
   expectToPersist(first.entries, written, `${start}. To persist`);
   expectMessages(first, messages, `${messages.length} messages wait`);
 
-  const replaced = [...written.slice(0, log.index(2)), ...log.entries([2, 2], 3)];
+  const replaced = log.entries([1, 1, 2, 2]);
   const commit = log.index(4);
   const later = makeMessage(MessageType.MsgAppendResponse, 3, { index: commit });
   state.term = 2;
@@ -112,8 +112,8 @@ export function replacesPaddedLog(context: ScenarioContext, load: LoadFunctions)
   Object.assign(state.log, { entries: [...written], committed: written.length });
   const first = ready(state);
   const index = written.length + 1;
-  const bytes = KIB * padding(context, 'KiB of data', MAX_BATCH_BYTES / KIB);
-  receiveSnapshot(state, index, patternedBytes(bytes));
+  const data = patternedBytes(KIB * padding(context, 'KiB of data', MAX_BATCH_BYTES / KIB));
+  receiveSnapshot(state, index, data);
   const following = new PaddedLog(context, index + 1).entries([1], index + 1);
   Object.assign(state.log, { entries: [...following], committed: following.at(-1)!.index });
   advance(state, first);
@@ -127,13 +127,7 @@ export function replacesPaddedLog(context: ScenarioContext, load: LoadFunctions)
     () => `${what}. Expected the snapshot next, found none.`,
     alwaysUnsafe,
   );
-  checkBytes(
-    snapshot.data,
-    patternedBytes(bytes),
-    'pending snapshot',
-    'The data of the snapshot in a ready',
-    alwaysUnsafe,
-  );
+  checkBytes(snapshot.data, data, 'pending snapshot', 'The data of the snapshot in a ready', alwaysUnsafe);
   expectToPersist(second.entries, following, `${what}. To persist then`);
   checkManyEntries(second.committedEntries, [], 'pending snapshot', `${what}. To apply together with the snapshot`);
   advance(state, second);

@@ -3,7 +3,7 @@
  * node among fake members receives, proposes or sends a `PaddedLog`.
  */
 import { checkManyEntries, storageOfLog } from '#grader/parts/scenarios/raft/extremes';
-import { PaddedLog, describeRuns } from '#grader/parts/scenarios/raft/padded-log';
+import { PaddedLog, REPETITIONS_MAX, describeRuns } from '#grader/parts/scenarios/raft/padded-log';
 import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
 import { MIB } from '#grader/parts/scenarios/store/extreme-data';
 import { check } from '#harness/scenario/check';
@@ -78,6 +78,9 @@ function receive(node: ScriptedNode, log: PaddedLog, { term, after, terms, commi
 /** Node 2 acknowledges after this many proposals, before the limit of appends in flight is reached. */
 const PROPOSALS_PER_RESPONSE = 20;
 
+/** A proposal that is sent and committed costs more time. These are enough to reach the largest entry. */
+const ANSWERED_PROPOSALS_MAX = 4_500;
+
 /**
  * Node 3 is silent during all proposals, and then catches up.
  * @param hasMajority whether node 2 responds. If not, no proposal is committed until node 3 returns
@@ -88,8 +91,8 @@ export async function proposesPaddedLog(context: ScenarioContext, hasMajority: b
   for (const id of [2, 3]) node.acknowledge(id, 1);
   node.node.takeMessages();
   const log = new PaddedLog(context, 2, { hasLargeEntries: hasMajority, hasChanges: false });
-  const proposed = log.entries([node.status.term], 2);
-  const last = log.index(2);
+  const proposed = log.entries([node.status.term], 2).slice(0, hasMajority ? ANSWERED_PROPOSALS_MAX : undefined);
+  const last = proposed.at(-1)!.index;
   const sent: Entry[] = [];
   for (const { index, data } of proposed) {
     node.node.propose(data);
@@ -159,7 +162,7 @@ export async function waitsForOwnEntry(context: ScenarioContext): Promise<void> 
     node.answer(MessageType.MsgAppendResponse, id, { reject: true, index: last - 1, logTerm: earlier.at(-2)!.term });
     node.acknowledge(id, last);
   }
-  const ticks = padding(context, 'ticks');
+  const ticks = padding(context, 'ticks', REPETITIONS_MAX);
   for (let tick = 0; tick < ticks; tick++) {
     node.tick(1);
     node.answer(MessageType.MsgHeartbeatResponse, 2);

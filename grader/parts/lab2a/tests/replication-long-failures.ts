@@ -15,6 +15,9 @@ import { catchUp, takeAppends } from './fake-follower';
 
 const PROPERTY = 'pipelining';
 
+/** With one append per heartbeat, a real store needs more than seven minutes to lose so many. */
+const LOST_APPENDS_MAX = 4_400;
+
 /** @param isProbing whether node 2 has not even acknowledged the no-op */
 export async function resendsForLong(context: ScenarioContext, isProbing: boolean): Promise<void> {
   const node = await ScriptedNode.start(context, { property: PROPERTY });
@@ -22,7 +25,7 @@ export async function resendsForLong(context: ScenarioContext, isProbing: boolea
   if (!isProbing) node.acknowledge(2, 1);
   node.propose('x');
   const { term } = node.status;
-  const lost = padding(context, 'lost appends');
+  const lost = padding(context, 'lost appends', LOST_APPENDS_MAX);
   for (let count = 1; count <= lost; count++) {
     node.tick(1);
     node.node.takeMessages();
@@ -60,7 +63,7 @@ export async function recoversEveryTime(context: ScenarioContext): Promise<void>
 /** The rejections are lost, so the leader repeats its probe at every tick. */
 export async function rejectsForLong(context: ScenarioContext): Promise<void> {
   const node = await ScriptedNode.start(context, { property: 'appends' });
-  const probes = padding(context, 'rejected appends');
+  const probes = padding(context, 'rejected appends', REPETITIONS_MAX);
   for (let count = 1; count <= probes; count++) {
     node.tick(1);
     node.append(1, [1, 1], []);

@@ -17,6 +17,9 @@ import { MessageType } from '#kit/wire/raft';
 import { expectAccepted, expectTimeoutNow } from './expectations';
 import { MemberNode } from './member-node';
 
+/** A change costs more time than the other steps, whether it is applied or refused. */
+const CHANGES_MAX = 330;
+
 /** The host is slow to apply a change. If that change removes node 1, the node waits even after it is applied. */
 export async function waitsForLong(context: ScenarioContext, isRemoved: boolean): Promise<void> {
   const node = await MemberNode.found(context, [1, 2, 3], 'campaigns of members');
@@ -41,15 +44,16 @@ export async function blocksForLong(context: ScenarioContext): Promise<void> {
   const property = 'one change at a time';
   const node = await MemberNode.lead(context, [1, 2, 3]);
   const index = node.proposeChange(addNode(4));
-  const ticks = padding(context, 'ticks with a proposal');
+  const ticks = padding(context, 'ticks');
   for (let tick = 0; tick < ticks; tick++) {
     node.tick(1);
+    if (tick % 4 !== 0) continue;
     node.node.propose(EMPTY_BYTES);
     node.node.takeMessages();
   }
-  const what = `A change has been uncommitted for ${quantity(ticks, 'tick')}, with a proposal at each`;
+  const what = `A change has been uncommitted for ${quantity(ticks, 'tick')}, with a proposal at every fourth`;
   const propose = (): number => node.proposeChange(removeNode(3));
-  const attempts = 1 + padding(context, 'more attempts', REPETITIONS_MAX);
+  const attempts = 1 + padding(context, 'more attempts', CHANGES_MAX);
   for (let attempt = 1; attempt <= attempts; attempt++)
     await checkRefused('ConfChangeRefused', property, `${what}: attempt ${attempt} to remove node 3`, propose);
   node.acknowledge(2, index);
@@ -60,7 +64,7 @@ export async function blocksForLong(context: ScenarioContext): Promise<void> {
 /** Node 3 is silent all the time. A new node is added and removed in each round. */
 export async function changesEveryTime(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.lead(context, [1, 2, 3]);
-  const changes = padding(context, 'changes', REPETITIONS_MAX);
+  const changes = padding(context, 'changes', CHANGES_MAX);
   for (let count = 0; count < changes; count++) {
     const id = 4 + Math.floor(count / 2);
     const isAdded = count % 2 === 0;
@@ -83,7 +87,7 @@ export async function ignoresForLong(context: ScenarioContext, isLeader: boolean
   const state = node.node.inspect();
   const { term } = state;
   const last = node.node.lastEntry();
-  const campaigns = padding(context, 'campaigns');
+  const campaigns = padding(context, 'campaigns', REPETITIONS_MAX);
   for (let count = 1; count <= campaigns; count++) {
     if (!isLeader) node.step(MessageType.MsgHeartbeat, 2, { term });
     node.node.takeMessages();

@@ -39,6 +39,7 @@ export interface PaddedLogOptions {
 export class PaddedLog {
   private readonly extra: number;
   private readonly small: readonly Uint8Array[];
+  private readonly runs = new Map<string, readonly Entry[]>();
   private large: Uint8Array | undefined;
 
   constructor(
@@ -48,7 +49,7 @@ export class PaddedLog {
   ) {
     this.extra = padding(context, 'more entries');
     const bytes = patternedBytes(SMALL_BYTES + PERIOD);
-    this.small = Array.from({ length: PERIOD }, (_, i) => (i === 0 ? EMPTY_BYTES : bytes.slice(i, i + SMALL_BYTES)));
+    this.small = Array.from({ length: PERIOD }, (_, i) => (i === 0 ? EMPTY_BYTES : bytes.subarray(i, i + SMALL_BYTES)));
   }
 
   /** The index of the case's entry `number`. */
@@ -58,12 +59,18 @@ export class PaddedLog {
 
   /** The case's entries from number `first` on, which have these terms, with their padding. */
   entries(terms: readonly number[], first = 1): Entry[] {
-    const entries: Entry[] = [];
-    for (const [i, term] of terms.entries()) {
-      const last = this.index(first + i);
-      for (let index = this.index(first + i - 1) + 1; index <= last; index++) entries.push(this.entry(term, index));
-    }
-    return entries;
+    return ([] as Entry[]).concat(...terms.map((term, i) => this.run(term, first + i)));
+  }
+
+  /** Creates each run once, because that takes longer than most calls of a solution. */
+  private run(term: number, number: number): readonly Entry[] {
+    const key = `${number}@${term}`;
+    if (this.runs.has(key)) return this.runs.get(key)!;
+    const [first, last] = [this.index(number - 1) + 1, this.index(number)];
+    const run: Entry[] = [];
+    for (let index = first; index <= last; index++) run.push(this.entry(term, index));
+    this.runs.set(key, run);
+    return run;
   }
 
   private entry(term: number, index: number): Entry {
@@ -93,5 +100,5 @@ export function describeRuns(entries: readonly Entry[]): string {
   return runs.join(', ') || 'no entries';
 }
 
-/** For a failure that takes several calls each time, such as a lost append or a failed transfer. */
+/** How often a case repeats a failure that takes several calls, such as an election or a transfer. It is above 2^10. */
 export const REPETITIONS_MAX = 1_100;
