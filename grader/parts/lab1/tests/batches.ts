@@ -1,11 +1,9 @@
 import { printBoth } from '#harness/checkers/difference';
-import type { ScenarioContext } from '#harness/scenario/context';
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { MANY_ITEMS } from '#grader/parts/scenarios/settings';
-import { manyItemsOnce } from '#grader/parts/scenarios/store/extreme-data';
 import type { RawNode } from '#cluster/raw-node';
 import { similarKeysUpTo, sortedDistinct } from '#grader/parts/scenarios/awkward-data';
 import { checkBytes } from '#harness/scenario/check';
+import { PADDING } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
@@ -21,7 +19,7 @@ export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
   title: 'The changes in a batch take effect in order. If a batch changes a key twice, the last change wins',
   points: 3,
   seeds: 5,
-  settings: [manyItemsOnce(5)],
+  settings: [PADDING],
   references: '',
   docsAnchor: 'atomicity',
   casesAreParts: false,
@@ -31,9 +29,8 @@ export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
     return [
       testCase('If a batch changes a key twice, the last change wins', () => lastChangeWins(node, client)),
       testCase('A batch keeps similar keys apart, in each column family', () => changesSimilarKeys(node, client)),
-      testCase('A batch can put or delete more than 1,000 keys', () => changesManyKeys(context, node, client)),
-      testCase('A huge batch is one synced write, and thousands of requests get right answers', handlesManyItems, {
-        onlyWith: MANY_ITEMS,
+      testCase('A large batch follows the same rules, and many requests get right answers', handlesManyItems, {
+        onlyWith: PADDING,
       }),
     ];
   },
@@ -78,17 +75,6 @@ async function changesSimilarKeys({ storage }: RawNode, client: AnsweredClient):
     inBoth((cf) => KEYS.map((key) => (SECOND_KEYS.includes(key) ? put(key, `second in ${cf}`, cf) : remove(key, cf)))),
   );
   for (const cf of FAMILIES) await expectAll(client, cf, SECOND_KEYS, `second in ${cf}`, 'deleted or put each');
-}
-
-/** Enough keys to exceed any batch size limit that a solution is likely to have. */
-const MANY = Array.from({ length: 1_100 }, (_, i) => `key ${i + 1} of many`);
-
-async function changesManyKeys(context: ScenarioContext, { storage }: RawNode, client: AnsweredClient): Promise<void> {
-  const keys = context.inputs.first('keys', MANY);
-  await storage.write(keys.map((key) => put(key, 'of a large batch')));
-  await client.expectGet(keys.at(-1)!, 'of a large batch');
-  await storage.write(keys.map((key) => remove(key)));
-  await client.expectGet(keys.at(-1)!, undefined);
 }
 
 /**

@@ -8,17 +8,29 @@ import { nearValues } from '#grader/parts/scenarios/near-duplicates';
 import type { RawNode } from '#cluster/raw-node';
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { checkScan } from '#grader/parts/scenarios/store/check-scan';
-import { MIB, itemCount, largeEntry, numberedEntries, putsOf } from '#grader/parts/scenarios/store/extreme-data';
+import { MIB, largeEntry, numberedEntries, putsOf } from '#grader/parts/scenarios/store/extreme-data';
+import {
+  PLACES,
+  RETRIES_MAX,
+  deleteOf,
+  hasLargest,
+  inAllPlaces,
+  rewrites,
+  rewrittenData,
+} from '#grader/parts/scenarios/store/padded-writes';
 import { makeRawNode } from '#grader/parts/scenarios/store/raw-store';
+import { readData } from '#grader/parts/scenarios/store/read-disk';
 import { RecordedEngine, type RecordedWrite } from '#grader/parts/scenarios/store/recorded-engine';
 import { checkDone, entriesIn, valueIn } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { check, checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, among, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { EMPTY_BYTES, bytesOf, printBytes } from '#kit/bytes';
-import type { Engine, KeyValue } from '#kit/engine';
+import { EMPTY_BYTES, bytesOf, compareBytes, equalBytes, printBytes } from '#kit/bytes';
+import type { Engine, KeyValue, WriteOperation } from '#kit/engine';
 import { MemEngine } from '#kit/engines/mem-engine';
-import { MAX_KEY_BYTES } from '#kit/limits';
+import { MemTree } from '#kit/engines/mem-tree';
+import { MAX_BATCH_BYTES, MAX_KEY_BYTES } from '#kit/limits';
 import type { RawPutResponse } from '#kit/wire/kvrpc';
 import { quantity } from '#kit/quantity';
 
@@ -29,6 +41,13 @@ async function start(context: ScenarioContext, engine: Engine): Promise<RawNode>
   await node.start();
   return node;
 }
+
+/** The small entries of a large batch. `handlesManyItems` has the largest batch. */
+function others(context: ScenarioContext): KeyValue[] {
+  return numberedEntries('s', padding(context, 'other puts', OTHER_PUTS_MAX));
+}
+
+const OTHER_PUTS_MAX = 4_200;
 
 async function expectScan(node: RawNode, limit: number, expected: readonly KeyValue[], when: string): Promise<void> {
   const what = `scan from "", limit ${limit}, ${when}`;
@@ -43,14 +62,28 @@ async function expectScan(node: RawNode, limit: number, expected: readonly KeyVa
  */
 const KEYS_IF_WALKING = 20;
 
+/** One connection can have 4,096 unanswered requests. */
+const REQUESTS_MAX = 4_200;
+
 export async function handlesManyItems(context: ScenarioContext): Promise<void> {
   const meter = new DiskMeter(context.simulation);
   const engine = new RecordedEngine(meter.watch(new MemEngine()));
   const node = await start(context, engine.view());
-  const small = numberedEntries('s', itemCount(context, 10_050));
-  await writesAndScansMany(node, engine, small);
+  const small = numberedEntries('f', padding(context, 'other puts'));
+  const large = largeEntry('large', hasLargest(context, PADDING) ? MAX_BATCH_BYTES + 1 : 1);
+  const batch = inAllPlaces((place) => rewrites(place).flat(), putsOf('default', [large, ...small]));
+  await node.storage.write(rewrittenData());
+  await refusesWholeBatch(node, batch);
+  await writesAtOnce(node, engine, batch);
+  const rewritten = entriesAfter([...rewrittenData(), ...PLACES.flatMap(rewrites).flat()]);
+  await scansOneMoment(
+    node,
+    [...rewritten, large, ...small].sort((left, right) => compareBytes(left.key, right.key)),
+  );
   const isWalking = await walksOverKeys(node, meter, small);
-  await answersMany(context, Math.min(itemCount(context), isWalking ? KEYS_IF_WALKING : Infinity));
+  await node.storage.write(putsOf('default', [large, ...small, ...rewritten]).map(deleteOf));
+  await expectScan(node, 1, [], 'after a batch that deletes all keys');
+  await answersMany(context, padding(context, 'other requests', isWalking ? KEYS_IF_WALKING : REQUESTS_MAX));
 }
 
 /** Whether the requests for the middle key read a large part of the stored entries, from either side of the key. */
@@ -65,28 +98,63 @@ async function walksOverKeys(node: RawNode, meter: DiskMeter, stored: readonly K
   return records > stored.length / 4;
 }
 
-/** One batch writes megabytes and thousands of keys, some of them also in another family. One scan returns them. */
-async function writesAndScansMany(node: RawNode, engine: RecordedEngine, small: readonly KeyValue[]): Promise<void> {
-  const entries = [largeEntry('large', 16 * MIB + 1), ...small];
-  const what = `a batch with a value of 16 MiB and ${quantity(small.length, 'small put')}`;
-  await checkRejected('KeyTooLarge', `${what}, and then a key that is too large`, () =>
-    node.storage.write([...putsOf('default', entries), put('default', new Uint8Array(MAX_KEY_BYTES + 1))]),
-  );
-  await expectScan(node, 1, [], 'after a refused batch');
+/** One invalid operation, at any place in the batch, keeps all others from taking effect. */
+async function refusesWholeBatch(node: RawNode, batch: readonly WriteOperation[]): Promise<void> {
+  const tooLarge = put('default', new Uint8Array(MAX_KEY_BYTES + 1));
+  for (const [code, name, invalid, place] of [
+    ['KeyTooLarge', 'a put of a key that is too large', tooLarge, 'before'],
+    ['KeyTooLarge', 'a delete of a key that is too large', deleteOf(tooLarge), 'around'],
+    ['UnknownColumnFamily', 'a put to an unknown family', put('nobody', bytesOf('k')), 'before'],
+  ] as const) {
+    const what = `a batch with ${name}, and ${batch.length} valid changes ${place} it`;
+    await checkRejected(code, what, () => node.storage.write(among([invalid], batch, place)));
+    await expectScan(node, 2 ** 32 - 1, entriesAfter(rewrittenData()), `after ${what}`);
+  }
+}
+
+async function writesAtOnce(node: RawNode, engine: RecordedEngine, batch: readonly WriteOperation[]): Promise<void> {
+  const what = `a batch with ${batch.length} changes`;
   const before = engine.writes.length;
-  await node.storage.write([...putsOf('default', entries), ...small.slice(0, 3).map(({ key }) => put('lock', key))]);
+  await node.storage.write(batch);
   const writes = writesWithOperations(engine, before);
-  // A write of the whole batch is atomic, whatever other writes there are.
-  const splitsBatch = writes.every(({ batch }) => batch.length < entries.length);
+  // A write with the first and the last key is atomic, whatever other writes there are.
+  const has = (write: RecordedWrite, { key }: WriteOperation): boolean =>
+    write.batch.some((operation) => equalBytes(operation.key, key));
   check(
     writes.length === 1,
     'changes of a batch',
     () => `${what}: expected one write of the engine, so that no crash leaves a part of it; found ${writes.length}.`,
-    () => ({ unsafe: splitsBatch }),
+    () => ({ unsafe: !writes.some((write) => has(write, batch[0]!) && has(write, batch.at(-1)!)) }),
   );
   const isSynced = engine.writes.slice(engine.writes.indexOf(writes[0]!)).some(({ sync }) => sync);
   check(isSynced, 'durability', () => `${what}: expected that it is synced before it completes.`, alwaysUnsafe);
-  await expectScan(node, entries.length - 1, entries.slice(0, -1), `after ${what}`);
+}
+
+/**
+ * A scan must stop one entry before the end. While it runs, batches give its first and its last key new values. It may
+ * see any one of these batches, but not two of them.
+ */
+async function scansOneMoment(node: RawNode, stored: readonly KeyValue[]): Promise<void> {
+  const expected = stored.slice(0, -1);
+  const when = 'after a batch that changes some keys several times';
+  await expectScan(node, expected.length, expected, when);
+  const ends = [expected[0]!.key, expected.at(-1)!.key];
+  const write = (number: number): Promise<void> =>
+    node.storage.write(ends.map((key) => ({ type: 'put', cf: 'default', key, value: bytesOf(`batch ${number}`) })));
+  await write(0);
+  const scanning = node.rawScan({ startKey: EMPTY_BYTES, limit: expected.length, cf: '' });
+  for (let number = 1; number <= WRITES_DURING_SCAN; number++) await write(number);
+  const [response, what] = [await scanning, `a scan of ${expected.length} keys, while batches change two of them`];
+  checkDone(response, what);
+  const found = entriesIn(response, what);
+  const lead = `${what}. Every batch gives the first and the last key the same value. The last value`;
+  checkBytes(found.at(-1)?.value, found[0]?.value, 'scan', lead, alwaysUnsafe);
+}
+
+const WRITES_DURING_SCAN = 20;
+
+function entriesAfter(batch: readonly WriteOperation[]): KeyValue[] {
+  return readData(MemTree.empty().apply(batch)).filter(({ cf }) => cf === 'default');
 }
 
 /** The writes from position `first` on, without the empty batches that a solution may add. */
@@ -138,7 +206,7 @@ export async function copiesLargeValues(context: ScenarioContext): Promise<void>
     checkBytes(found, value, 'buffers', what);
     found!.fill(0x3f);
   }
-  const entries = (): KeyValue[] => [largeEntry('large', MIB + 1), ...numberedEntries('s', 300)];
+  const entries = (): KeyValue[] => [largeEntry('large', MIB + 1), ...others(context)];
   const batch = entries();
   const writing = node.storage.write(putsOf('default', batch));
   for (const entry of batch) for (const bytes of [entry.key, entry.value]) bytes.fill(0x21);
@@ -153,10 +221,32 @@ export async function closesAfterLargeReads(context: ScenarioContext): Promise<v
   const node = await start(context, engine.view());
   const large = largeEntry('large', MIB + 1);
   await node.rawPut({ ...large, cf: '' });
-  await node.storage.write(putsOf('default', numberedEntries('s', 300)));
+  await node.storage.write(putsOf('default', others(context)));
   await node.rawGet({ key: large.key, cf: '' });
   await node.rawScan({ startKey: EMPTY_BYTES, limit: 2 ** 32 - 1, cf: '' });
   expectReadersClosed(engine);
+}
+
+/** A reader stays open while many batches and requests come and go, and while many other readers are open. */
+export async function outlivesManyRequests(context: ScenarioContext): Promise<void> {
+  const node = await start(context, new MemEngine());
+  const key = bytesOf('key');
+  const count = padding(context, 'later writes and readers', RETRIES_MAX);
+  const readers = [];
+  for (let number = 0; number <= count; number++) {
+    const value = bytesOf(`value ${number}`);
+    await node.storage.write(putsOf('default', [{ key, value }]));
+    readers.push({ reader: node.storage.reader(), value });
+    const what = `get "key" after ${quantity(number + 1, 'write')}, with as many open readers`;
+    const response = await node.rawGet({ key, cf: '' });
+    checkDone(response, what);
+    checkBytes(valueIn(response, what), value, 'last put', what, alwaysUnsafe);
+  }
+  for (const [i, { reader, value }] of readers.entries()) {
+    const what = `get "key" by a reader, after ${count - i} later writes and readers`;
+    checkBytes(await reader.get('default', key), value, 'snapshot', what, alwaysUnsafe);
+    reader.close();
+  }
 }
 
 function expectReadersClosed(engine: RecordedEngine): void {
@@ -164,7 +254,7 @@ function expectReadersClosed(engine: RecordedEngine): void {
 }
 
 export async function stopsDuringLargeWrite(context: ScenarioContext): Promise<void> {
-  const batch = putsOf('default', [largeEntry('large', MIB + 1), ...numberedEntries('s', 300)]);
+  const batch = putsOf('default', [largeEntry('large', MIB + 1), ...others(context)]);
   const [broken, engine] = [new RecordedEngine(new MemEngine()), new RecordedEngine(new MemEngine())];
   const [failing, node] = [await start(context, broken.view()), await start(context, engine.view())];
   const before = broken.writes.length;
@@ -179,7 +269,12 @@ export async function stopsDuringLargeWrite(context: ScenarioContext): Promise<v
     hasStored: () => true,
   });
   const writing = node.storage.write(batch).then(() => 'success', String);
+  const later = numberedEntries('t', padding(context, 'writes in flight', WRITES_IN_FLIGHT)).map((entry) =>
+    node.storage.write(putsOf('default', [entry])).then(() => 'success', String),
+  );
   await node.stop();
-  checkEqual(await writing, 'success', PROPERTY, 'A large write was in flight at the stop. Expected as its outcome');
+  const what = `A large write and ${quantity(later.length, 'other')} were in flight at the stop`;
+  for (const outcome of await Promise.all([writing, ...later]))
+    checkEqual(outcome, 'success', PROPERTY, `${what}. Expected as the outcome of each`);
   await checkRejected('Stopped', 'a large write after stop', () => node.storage.write(batch));
 }

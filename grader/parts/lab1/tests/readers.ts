@@ -1,9 +1,9 @@
-import { manyItemsOnce } from '#grader/parts/scenarios/store/extreme-data';
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { KEY_PREFIX, MANY_ITEMS, VALUE_PREFIX, withPrefix } from '#grader/parts/scenarios/settings';
+import { KEY_PREFIX, VALUE_PREFIX, withPrefix } from '#grader/parts/scenarios/settings';
 import type { RawNode } from '#cluster/raw-node';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { check, checkBytes, checkRefused, checkSame } from '#harness/scenario/check';
+import { PADDING } from '#harness/scenario/padding';
 import { leak, openedAt } from '#harness/simulation/disk/simulated-engine';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, printBytes } from '#kit/bytes';
@@ -14,7 +14,7 @@ import { checkDone, entriesIn, valueIn } from '#grader/parts/scenarios/store/sim
 
 import { answeredClient } from './answered-client';
 import { expectErrorResponse } from './expect-error';
-import { closesAfterLargeReads, copiesLargeValues } from './many-items';
+import { closesAfterLargeReads, copiesLargeValues, outlivesManyRequests } from './many-items';
 import { withLastingResponses } from './lasting-responses';
 
 const PROPERTY = 'snapshot';
@@ -24,7 +24,7 @@ export const readerIsSnapshot = gradedTest('lab1', 'reader-is-a-snapshot', {
   title: 'A reader is a snapshot: it does not see changes that are written after the reader was opened',
   points: 6,
   seeds: 5,
-  settings: [KEY_PREFIX, VALUE_PREFIX],
+  settings: [KEY_PREFIX, VALUE_PREFIX, PADDING],
   references: SNAPSHOTS,
   docsAnchor: 'readers',
   async run(context) {
@@ -61,6 +61,7 @@ export const readerIsSnapshot = gradedTest('lab1', 'reader-is-a-snapshot', {
     reader.close();
     await texts.expectGet(present, 'b', 'new');
     present.close();
+    if (context.setting(PADDING) > 0) await outlivesManyRequests(context);
   },
 });
 
@@ -68,13 +69,13 @@ export const closedReader = gradedTest('lab1', 'closed-reader', {
   title: 'A closed reader fails with the error ReaderClosed, and no request leaves a reader open',
   points: 3,
   seeds: 5,
-  settings: [manyItemsOnce(5)],
+  settings: [PADDING],
   references: '',
   docsAnchor: 'readers',
   casesAreParts: false,
   cases: () => [
     testCase('Requests close their readers, and a closed reader fails with ReaderClosed', closesReaders),
-    testCase('A request closes its reader, however much it has read', closesAfterLargeReads, { onlyWith: MANY_ITEMS }),
+    testCase('A request closes its reader, however much it has read', closesAfterLargeReads, { onlyWith: PADDING }),
   ],
 });
 
@@ -123,7 +124,7 @@ export const buffersAreCopies = gradedTest('lab1', 'buffers-are-copies', {
   title: 'If a caller changes a buffer after a write or a read, the stored data stay the same',
   points: 4,
   seeds: 5,
-  settings: [manyItemsOnce(5)],
+  settings: [PADDING],
   references: '',
   docsAnchor: 'buffers',
   casesAreParts: false,
@@ -135,7 +136,7 @@ export const buffersAreCopies = gradedTest('lab1', 'buffers-are-copies', {
       testCase('Overwriting the buffers of a batch or a reader changes no data', () => expectBatchCopied(node)),
       testCase('Overwriting the key of a request in flight does not change the request', () => expectKeysCopied(node)),
       testCase('Large values and large batches are copied too', copiesLargeValues, {
-        onlyWith: MANY_ITEMS,
+        onlyWith: PADDING,
       }),
     ];
   },

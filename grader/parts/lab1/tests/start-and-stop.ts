@@ -1,9 +1,8 @@
-import { manyItemsOnce } from '#grader/parts/scenarios/store/extreme-data';
-import { MANY_ITEMS } from '#grader/parts/scenarios/settings';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import type { RawNode } from '#cluster/raw-node';
 import { check, checkRefused } from '#harness/scenario/check';
+import { PADDING } from '#harness/scenario/padding';
 import { leak, openedAt } from '#harness/simulation/disk/simulated-engine';
 import { bytesOf } from '#kit/bytes';
 import type { Engine } from '#kit/engine';
@@ -18,14 +17,14 @@ export const beforeStartAfterStop = gradedTest('lab1', 'before-start-after-stop'
   title: 'Requests fail before start() and after stop(). stop() waits for the writes in flight, and closes the engine',
   points: 4,
   seeds: 5,
-  settings: [manyItemsOnce(5)],
+  settings: [PADDING],
   references: '',
   docsAnchor: 'the-storage',
   casesAreParts: false,
   cases: () => [
     testCase('A storage works only between start() and stop(), which awaits writes in flight', startsAndStops),
     testCase('A large write gets the error of the engine, and stop() waits for a large write', stopsDuringLargeWrite, {
-      onlyWith: MANY_ITEMS,
+      onlyWith: PADDING,
     }),
   ],
 });

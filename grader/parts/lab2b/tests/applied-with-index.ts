@@ -1,6 +1,6 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { ALL_FIELDS, EXTREME_KEYS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
-import { manyItemsOnce } from '#grader/parts/scenarios/store/extreme-data';
+import { ALL_FIELDS, EXTREME_KEYS } from '#grader/parts/scenarios/settings';
+import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
 import { paper } from '#grader/parts/scenarios/references';
 import { equalValues } from '#harness/checkers/difference';
@@ -22,7 +22,9 @@ import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { applyAdminEntries } from './admin-entries';
 import { appliesExtremeKeys, decidesDistantNumbers } from './extreme-values';
-import { appliesMany, proposesLargest, replacesMany } from './many-items';
+import { appliesLargeValue, appliesPaddedCommand, validatesLongCommand } from './long-commands';
+import { followerAppliesLongReady, leaderAppliesLongReady } from './long-readies';
+import { failsInLongRound, replacesLongLog, sendsManyMessages, waitsForManyRounds } from './long-waits';
 import {
   afterWriteInOrder,
   afterWriteOnFollower,
@@ -46,11 +48,7 @@ const COMMANDS: readonly Command[] = [
   [deleteOperation('moon', 'lock'), putOperation('planet', '')],
 ];
 
-/** Enough entries to exceed any limit that a solution is likely to have for one apply batch. */
-const MANY = Array.from({ length: 140 }, () => COMMANDS).flat();
-
-/** A command large enough to exceed any batch size limit that a solution is likely to have. */
-const LARGE = Array.from({ length: 1_100 }, (_, i) => putOperation('moon', `operation ${i + 1}`));
+const PADDED = { onlyWith: READY_PADDING, isPart: true };
 
 export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
   ...SCRIPTED_DEFAULTS,
@@ -58,14 +56,14 @@ export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
     'Entries are applied in order. Their effects and the applied index are in the same batch. Answers wait ' +
     'until that batch is written',
   points: 2,
-  settings: [ALL_FIELDS, EXTREME_KEYS, manyItemsOnce(SCRIPTED_DEFAULTS.seeds)],
+  settings: [ALL_FIELDS, EXTREME_KEYS, READY_PADDING],
   references: paper('sections 5.3 and 8'),
   docsAnchor: 'applying',
   casesAreParts: false,
   cases: () => [
-    testCase('Many entries of one ready are applied in order, together with their index', appliesLongReady),
-    testCase('A command with many operations is in one batch with its applied index', appliesLongCommand),
-    testCase('After each write, the data on disk match the applied index', appliesFewAtOnce, { each: [1, 2] }),
+    testCase('After each write, the data on disk match the applied index', appliesFewAtOnce, {
+      each: [COMMANDS.length, 1, 2],
+    }),
     testCase('Similar keys of arbitrary bytes keep their own values in each column family', appliesAnyBytes),
     testCase('Commands are answered in order, after their batch is written', answersWhenApplied),
     testCase('An admin command takes effect in log order, together with its index', onNewStore(applyAdminEntries)),
@@ -76,20 +74,20 @@ export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
     testCase('A command is checked only after the entries before it are applied', onNewStore(checkedInOrder)),
     testCase('Ids, terms and indexes above 32 bits stay distinct', decidesDistantNumbers, { onlyWith: ALL_FIELDS }),
     testCase('Extreme keys are applied, and too long ones refused', appliesExtremeKeys, { onlyWith: EXTREME_KEYS }),
-    testCase('A huge ready is persisted and applied with at most two writes', appliesMany, { onlyWith: MANY_ITEMS }),
-    testCase('A command of 16 MiB is proposed and applied like any other', proposesLargest, { onlyWith: MANY_ITEMS }),
-    testCase('A round handles thousands of messages, entries and proposals', replacesMany, { onlyWith: MANY_ITEMS }),
+    testCase('A follower applies a long ready by the same rules as a short one', followerAppliesLongReady, PADDED),
+    testCase('A command of up to 16 MiB is proposed and applied like any other', appliesLargeValue, PADDED),
+    testCase('One entry replaces a long log, and decides all of its proposals', replacesLongLog, PADDED),
+    testCase('A leader answers the commands of a long ready in order', leaderAppliesLongReady, PADDED),
+    testCase('Every request of a long command is validated', validatesLongCommand, PADDED),
+    testCase('The requests of a long command take effect in order', appliesPaddedCommand, PADDED),
+    testCase('A round sends all of its messages in order, after its write', sendsManyMessages, PADDED),
+    testCase('A proposal keeps waiting, however many rounds pass', waitsForManyRounds, PADDED),
+    testCase('The failed write of a long ready is not repeated', failsInLongRound, {
+      ...PADDED,
+      each: ['persists', 'applies'] as const,
+    }),
   ],
 });
-
-async function appliesLongReady(context: ScenarioContext): Promise<void> {
-  const commands = context.inputs.first('entries', MANY);
-  await applyInSteps(await ScriptedStore.start(context), commands, commands.length);
-}
-
-async function appliesLongCommand(context: ScenarioContext): Promise<void> {
-  await applyInSteps(await ScriptedStore.start(context), [context.inputs.first('operations', LARGE)], 1);
-}
 
 async function appliesFewAtOnce(context: ScenarioContext, entriesPerReady: number): Promise<void> {
   await applyInSteps(await ScriptedStore.start(context), COMMANDS, entriesPerReady);

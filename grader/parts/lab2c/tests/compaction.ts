@@ -2,28 +2,27 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import type { Peer } from '#cluster/store/peer';
 import { repeated } from '#grader/parts/scenarios/raft/fake-messages';
 import { type ScriptedCode, loadCode } from '#grader/parts/scenarios/raft/scripted-node';
-import { ALL_FIELDS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
-import { manyItemsOnce } from '#grader/parts/scenarios/store/extreme-data';
+import { ALL_FIELDS } from '#grader/parts/scenarios/settings';
+import { LOG_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { ID_OFFSET, INDEX_OFFSET, type Position, TERM_OFFSET } from '#grader/parts/lab2a/tests/log-settings';
-import { equalValues } from '#harness/checkers/difference';
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import { printObject } from '#harness/scenario/print-object';
 import { describePeer } from '#harness/scenario/store/describe-peer';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { WriteOperation } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
-import { quantity } from '#kit/quantity';
 import type { DurableApplyState } from '#kit/store/records';
 import { putApplyState } from '#kit/store/records';
 import { AdminCmdType } from '#kit/wire/raft-command';
 import type { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
-import { readEngine, readRegion } from '#grader/parts/scenarios/store/read-disk';
+import { readEngine } from '#grader/parts/scenarios/store/read-disk';
 import { addsToBatch } from '#harness/trace/record-facts';
 
 import { compactingStores, compactsEverywhere } from './compaction-everywhere';
 import { compactsDrawnLog } from './drawn-peer';
-import { compactsBeforeLaterTerm, compactsMany, ignoresDistantCommand } from './extreme-peers';
+import { compactsBeforeLaterTerm, compactsLargeEntry, ignoresDistantCommand } from './extreme-peers';
 import { engineWith, loadPeer } from './load-peer';
+import { compactsLongLog } from './long-logs';
 import { type PeerRecords, checkRecords, printPositions, readRecords } from './peer-records';
 import { storeDisk } from './store-disk';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
@@ -35,7 +34,7 @@ export const compactLog = gradedTest('lab2c', 'compact-log', {
   title: 'Compaction discards only applied entries, in memory and on disk. The truncated index never decreases',
   points: 2,
   seeds: 5,
-  settings: [ALL_FIELDS, INDEX_OFFSET, TERM_OFFSET, ID_OFFSET, manyItemsOnce(5)],
+  settings: [ALL_FIELDS, INDEX_OFFSET, TERM_OFFSET, ID_OFFSET, LOG_PADDING],
   docsAnchor: 'compaction',
   casesAreParts: false,
   async cases(context) {
@@ -49,7 +48,7 @@ export const compactLog = gradedTest('lab2c', 'compact-log', {
         (_, compactIndex: number) => costsLittle(code.fresh(), compactIndex),
         { each: [505, 500, 400] },
       ),
-      testCase('One command can discard more than a thousand entries', () => manyEntries(code.fresh())),
+      testCase('One command can discard any number of entries', () => compactsLongLog(context, code.fresh())),
       testCase('Compaction works for any ids, indexes and terms', () => compactsDrawnLog(context, code.fresh()), {
         onlyWith: ALL_FIELDS,
       }),
@@ -58,7 +57,7 @@ export const compactLog = gradedTest('lab2c', 'compact-log', {
       testCase('The truncated term is that of the last discarded entry', () => compactsBeforeLaterTerm(code), {
         onlyWith: ALL_FIELDS,
       }),
-      testCase('One command can discard megabytes', () => compactsMany(context, code), { onlyWith: MANY_ITEMS }),
+      testCase('One command can discard megabytes', () => compactsLargeEntry(code), { onlyWith: LOG_PADDING }),
     ];
   },
 });
@@ -108,29 +107,6 @@ async function costsLittle(code: ScriptedCode, firstIndex: number): Promise<void
       );
     });
   }
-}
-
-/** A compaction of enough entries to exceed any batch size limit that a solution is likely to have. */
-async function manyEntries(code: ScriptedCode): Promise<void> {
-  const applyState = { appliedIndex: 1_190, truncatedIndex: 0, truncatedTerm: 0 };
-  const engine = await engineWith(storeDisk({ terms: repeated(1, 1_200), applyState, commit: 1_200 }));
-  const { applyCompactLog } = code.load('#labs/lab2c/compact-log');
-  const batch: WriteOperation[] = [];
-  const peer = await loadPeer(code, engine.view());
-  // The preceding entries are applied in the same batch, so Raft's applied index has not advanced yet.
-  peer.applyState = { ...peer.applyState, appliedIndex: 1_200 };
-  applyCompactLog(peer, { compactIndex: 1_198, compactTerm: 1 }, batch);
-  await engine.write(batch, { sync: false });
-  const { entries } = readRegion(await readEngine(engine), 1);
-  const isRight = equalValues(
-    entries.map(({ index }) => index),
-    [1_199, 1_200],
-  );
-  const found = `${quantity(entries.length, 'entry', 'entries')}, from ${entries[0]?.index} on`;
-  const what =
-    'A log has entries 1 to 1200, the last 10 are applied in this batch, and a command says to discard the ' +
-    'entries up to 1198';
-  check(isRight, PROPERTY, () => `${what}. Expected entries 1199 and 1200 on disk, found ${found}.`);
 }
 
 /** The maximum batch size for deleting 5 entries. It leaves room for state records and repeated deletions. */

@@ -1,15 +1,13 @@
-/** Compaction and installation at the limits: very many items, extreme keys, and numbers that are 2³² apart. */
+/** Compaction and installation at the limits: large values, extreme keys, and numbers that are 2³² apart. */
 import { nearValues } from '#grader/parts/scenarios/near-duplicates';
 import type { Peer } from '#cluster/store/peer';
 import { MODULUS } from '#grader/parts/scenarios/raft/extremes';
 import { checkScan } from '#grader/parts/scenarios/store/check-scan';
-import { MIB, extremeKeys, itemCount, largeEntry, numberedEntries } from '#grader/parts/scenarios/store/extreme-data';
-import { FakeCallback, ONE_ANSWER } from '#grader/parts/scenarios/store/fake-callback';
+import { MIB, extremeKeys, largeEntry } from '#grader/parts/scenarios/store/extreme-data';
 import { readData, readEngine } from '#grader/parts/scenarios/store/read-disk';
 import type { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
 import type { Position } from '#grader/parts/lab2a/tests/log-settings';
 import { checkEqual } from '#harness/scenario/check';
-import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeCode } from '#harness/scenario/node-code';
 import { EMPTY_BYTES, bytesOf, concatBytes, printBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
@@ -89,14 +87,8 @@ export async function compactsBeforeLaterTerm(code: NodeCode): Promise<void> {
   await compact(code.fresh(), { length: 4, tailTerm: MODULUS + 2 }, MODULUS + 5, 4);
 }
 
-export async function compactsMany(context: ScenarioContext, code: NodeCode): Promise<void> {
-  const count = itemCount(context);
-  await compact(
-    code.fresh(),
-    { length: count + 2, command: largeEntry('', 4 * MIB).value },
-    MODULUS + 1 + count,
-    count,
-  );
+export async function compactsLargeEntry(code: NodeCode): Promise<void> {
+  await compact(code.fresh(), { length: 6, command: largeEntry('', 4 * MIB).value }, MODULUS + 5, 4);
 }
 
 /** In their low 32 bits, its index and its term are those of an entry in the log. */
@@ -161,34 +153,6 @@ export async function installsOnNewPeer(code: NodeCode): Promise<void> {
   const peer = createPeer(code, engine.view(), REGION);
   const what = 'A snapshot was installed on a new peer, which had no records, and whose region had no peers';
   checkData(await install({ engine, peer }, REGION, [own], what), [own, neighbour], what, REGION);
-}
-
-/** The old data, the new data, the log and the proposals each have thousands of items. */
-export async function installsMany(context: ScenarioContext, code: NodeCode): Promise<void> {
-  const count = itemCount(context);
-  const dataOf = (prefix: string, large: number): SnapshotEntry[] =>
-    [largeEntry(prefix, large), ...numberedEntries(prefix, count)].map((entry) => ({ cf: 'lock', ...entry }));
-  // Every second key is a prefix of the next one. Code that deletes in pages must not skip the longer key.
-  const data = dataOf('c', 4 * MIB + 1).map((entry, i, all) =>
-    i > 0 && i % 2 === 0 ? { ...entry, key: concatBytes(all[i - 1]!.key, Uint8Array.of(0)) } : entry,
-  );
-  const loaded = await load(code.fresh(), { length: count, data });
-  const { peer } = loaded;
-  // One half is just beyond the log, and the other half just beyond the snapshot.
-  const [covered, waiting] = [peer.raftState.lastIndex, SNAPSHOT.index].map((last) =>
-    Array.from({ length: count }, (_, i) => {
-      const callback = new FakeCallback(`the command that was proposed as ${last + 1 + i}@${SNAPSHOT.term}`);
-      peer.proposals.push({ index: last + 1 + i, term: SNAPSHOT.term, callback: callback.view() });
-      return callback;
-    }),
-  );
-  const entries = dataOf('d', 4 * MIB + 2);
-  const what = `A snapshot with ${count + 1} keys and 4 MiB replaced as much data and a long log`;
-  const tree = await install(loaded, REGION, entries, what);
-  checkScan(readData(tree), entries, INSTALLING, `${what}. The data on disk`);
-  for (const callback of covered!) callback.expectUnknown('the snapshot may include the command');
-  for (const callback of waiting!) callback.expectNothingYet('its entry comes after the snapshot');
-  checkEqual(peer.proposals.length, count, ONE_ANSWER, `${what}. Expected as the length of peer.proposals`);
 }
 
 /** As in figure 8 of the Raft paper, the entry that is replaced has a later term than the committed ones. */

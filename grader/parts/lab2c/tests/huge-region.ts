@@ -1,12 +1,13 @@
 /**
  * Goal: a region can have more keys than a call can have arguments, so `batch.push(...operations)` overflows the stack.
  * Method: a snapshot with that many keys replaces as many old ones. A real engine would need seconds for them, so the
- * old keys are computed, and the operations of the batch are only counted.
+ * old keys are computed, and the operations of the batch are not applied.
  */
-import { check } from '#harness/scenario/check';
+import { check, checkBytes } from '#harness/scenario/check';
 import type { NodeCode } from '#harness/scenario/node-code';
 import { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
-import { EMPTY_BYTES, compareBytes, concatBytes, equalBytes } from '#kit/bytes';
+import { alwaysUnsafe } from '#harness/verdict/cause';
+import { EMPTY_BYTES, compareBytes, concatBytes, equalBytes, printBytes } from '#kit/bytes';
 import type { IteratorRange, WriteOperation } from '#kit/engine';
 import { CheckedEngine } from '#kit/engines/checked-engine';
 import type { BackendCursor, BackendView } from '#kit/engines/engine-backend';
@@ -19,6 +20,14 @@ import { REGION } from './store-disk';
 /** The stack of Node.js has room for about 125,000 arguments. */
 const KEYS = 130_000;
 const CF = 'default';
+const PROPERTY = 'installing a snapshot';
+
+/** The old keys that the snapshot has too. Every second one keeps its empty value. */
+const SHARED = [0, 1, KEYS / 2, KEYS / 2 + 1, KEYS - 2, KEYS - 1].map((number) => ({
+  cf: CF,
+  key: numberedKey('c', number),
+  value: new Uint8Array(number % 2),
+}));
 
 export async function installsHugeRegion(code: NodeCode): Promise<void> {
   const fresh = code.fresh();
@@ -28,11 +37,20 @@ export async function installsHugeRegion(code: NodeCode): Promise<void> {
   const snapshot = restoreRaft(peer, { index: 20, term: 4 }, REGION, snapshotData());
   const batch: WriteOperation[] = [];
   await fresh.load('#labs/lab2c/install-snapshot').installSnapshot(engine.view(), peer, snapshot, batch);
-  for (const type of ['delete', 'put']) {
-    const { length } = batch.filter((operation) => operation.cf === CF && operation.type === type);
-    const message = (): string =>
-      `A snapshot with ${KEYS} keys replaced as many other keys. Expected ${KEYS} ${type}s of data, found ${length}.`;
-    check(length >= KEYS, 'installing a snapshot', message);
+  const operations = batch.filter(({ cf }) => cf === CF);
+  const what = `A snapshot with ${KEYS + SHARED.length} keys replaced ${KEYS} keys, of which it has ${SHARED.length}`;
+  for (const [type, expected] of [
+    ['delete', KEYS - SHARED.length],
+    ['put', KEYS],
+  ] as const) {
+    const { length } = operations.filter((operation) => operation.type === type);
+    check(length >= expected, PROPERTY, () => `${what}. Expected ${expected} ${type}s of data, found ${length}.`);
+  }
+  for (const { key, value } of SHARED) {
+    // The old value stays if the batch does not change the key.
+    const last = operations.findLast((operation) => equalBytes(operation.key, key)) ?? { value: EMPTY_BYTES };
+    const found = 'value' in last ? last.value : undefined;
+    checkBytes(found, value, PROPERTY, `${what}. The value of ${printBytes(key)} after the batch`, alwaysUnsafe);
   }
 }
 
@@ -49,7 +67,7 @@ function snapshotData(): Uint8Array {
     entries.set(entry, i * entry.length);
     entries.set(numberedKey('d', i), (i + 1) * entry.length - 4);
   }
-  return concatBytes(encodeSnapshotRegion(REGION), entries);
+  return concatBytes(encodeSnapshotRegion(REGION), encodeSnapshotEntries(SHARED), entries);
 }
 
 const OLD_DATA: BackendView = {

@@ -7,7 +7,8 @@ import {
   similarKeysUpTo,
 } from '#grader/parts/scenarios/awkward-data';
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
-import { EXTREME_KEYS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { EXTREME_KEYS } from '#grader/parts/scenarios/settings';
+import { LOG_PADDING, hasLargest } from '#grader/parts/scenarios/store/padded-writes';
 import { readEngine } from '#grader/parts/scenarios/store/read-disk';
 import type { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
 import { check, checkBytes } from '#harness/scenario/check';
@@ -22,9 +23,10 @@ import { TypeKVError } from '#kit/errors';
 import { type SnapshotEntry, encodeSnapshotEntries, encodeSnapshotRegion, rangeOf } from '#kit/store/snapshot-data';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 
-import { installsExtremeKeys, installsMany, installsNearDuplicates, replacesLaterTerm } from './extreme-peers';
+import { installsExtremeKeys, installsNearDuplicates, replacesLaterTerm } from './extreme-peers';
 import { installsHugeRegion } from './huge-region';
 import { engineWith, loadPeer } from './load-peer';
+import { installsOverLongLog } from './long-logs';
 import { checkData } from './peer-records';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 import { diskBefore, restoreRaft } from './snapshots-to-install';
@@ -37,7 +39,7 @@ export const installBytes = gradedTest('lab2c', 'install-any-bytes', {
   title:
     'installSnapshot works for keys and values with any bytes. The function closes its reader even if the disk fails',
   points: 1,
-  settings: [{ ...EXTREME_KEYS, values: [false, true] }, MANY_ITEMS],
+  settings: [{ ...EXTREME_KEYS, values: [false, true] }, LOG_PADDING],
   docsAnchor: 'installing',
   casesAreParts: false,
   async cases(context) {
@@ -55,11 +57,15 @@ export const installBytes = gradedTest('lab2c', 'install-any-bytes', {
       testCase('If a read fails, installSnapshot closes its reader and throws the error', () => closesReader(code)),
       testCase('installSnapshot closes its reader if the data is incomplete', () => closesReaderOfBadData(code)),
       testCase('Keys and bounds can have extreme values', () => installsExtremeKeys(code), { onlyWith: EXTREME_KEYS }),
-      testCase('A snapshot can have thousands of keys', () => installsMany(context, code), { onlyWith: MANY_ITEMS }),
-      testCase('A value that hardly differs is replaced', () => installsNearDuplicates(code), { onlyWith: MANY_ITEMS }),
+      testCase('A large snapshot replaces many keys and a long log', () => installsOverLongLog(context, code.fresh()), {
+        onlyWith: LOG_PADDING,
+      }),
+      testCase('A value that hardly differs is replaced', () => installsNearDuplicates(code), {
+        onlyWith: EXTREME_KEYS,
+      }),
       testCase('An entry of a later term is replaced, too', () => replacesLaterTerm(code), { onlyWith: EXTREME_KEYS }),
-      testCase('A region can have more keys than a call can have arguments', () => installsHugeRegion(code), {
-        onlyWith: MANY_ITEMS,
+      testCase('A region can have more keys than a call can have arguments', async () => {
+        if (hasLargest(context, LOG_PADDING)) await installsHugeRegion(code);
       }),
     ];
   },
@@ -76,14 +82,9 @@ const LONG_START = new Uint8Array(1_000).fill(0x64);
  * Pairs of similar keys: the store has the first of each pair, and the snapshot has the second. Each key includes the
  * pair's number, so that pairs do not collide.
  */
-const PAIRS: readonly (readonly [Uint8Array, Uint8Array])[] = [
-  ...similarKeysUpTo(1_000).map(([first, second], i) => [keyWith(i, ...first), keyWith(i, ...second)] as const),
-  // Enough keys to exceed any page size that a solution is likely to use.
-  ...Array.from(
-    { length: 1_100 },
-    (_, i) => [keyWith(0x62, i >> 8, i & 0xff), keyWith(0x63, i >> 8, i & 0xff)] as const,
-  ),
-];
+const PAIRS = similarKeysUpTo(1_000).map(
+  ([first, second], i) => [keyWith(i, ...first), keyWith(i, ...second)] as const,
+);
 
 /** Two different values that are equal when decoded as UTF-8. */
 const [OLD_VALUE, NEW_VALUE] = [Uint8Array.of(0x80), Uint8Array.of(0x81)];

@@ -9,9 +9,12 @@ import { frozen } from '#harness/simulation/own-data';
 import type { Engine, EngineSnapshot, WriteOperation } from '#kit/engine';
 import { MemEngine } from '#kit/engines/mem-engine';
 import { MemTree } from '#kit/engines/mem-tree';
+import { makeEntry } from '#kit/raft/message';
 import { unknownRegion } from '#kit/store/region';
 import type { Transport } from '#kit/transport';
 import type { Region } from '#kit/wire/meta';
+
+import { REGION } from './store-disk';
 
 /**
  * Loads the peer of region 1 from its disk, as a starting store does. The peer sends its messages to `transport`.
@@ -35,6 +38,20 @@ export function createPeer(code: ModuleScope, engine: Engine, { id, regionEpoch,
     applyState: { appliedIndex: 0, truncatedIndex: 0, truncatedTerm: 0 },
   };
   return new PeerClass({ ...withStorage(persisted, []), self: peers[0]! }, environment(engine, NO_TRANSPORT));
+}
+
+/** Creates the peer of `REGION` with a committed log of these terms. The log is only in memory, not in the engine. */
+export function peerWithLog(code: ModuleScope, engine: Engine, terms: readonly number[], appliedIndex: number): Peer {
+  const { withStorage } = code.load('#cluster/store/disk/load-peers');
+  const { Peer: PeerClass } = code.load('#cluster/store/peer');
+  const [lastIndex, lastTerm] = [terms.length, terms.at(-1)!];
+  const persisted = {
+    region: frozen(REGION),
+    raftState: { hardState: { term: lastTerm, vote: 0, commit: lastIndex }, lastIndex, lastTerm },
+    applyState: { appliedIndex, truncatedIndex: 0, truncatedTerm: 0 },
+  };
+  const entries = terms.map((term, i) => makeEntry(term, i + 1));
+  return new PeerClass(withStorage(persisted, entries), environment(engine, NO_TRANSPORT));
 }
 
 const NO_TRANSPORT: Transport = { send: () => undefined, sendSnapshot: () => Promise.resolve() };

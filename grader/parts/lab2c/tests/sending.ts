@@ -2,10 +2,13 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { storageWith } from '#grader/parts/scenarios/raft/fake-messages';
 import { HEARTBEAT_TICKS, ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
+import { LOG_PADDING, RETRIES_MAX } from '#grader/parts/scenarios/store/padded-writes';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { padding } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Message, MessageType, type Snapshot, type SnapshotMetadata } from '#kit/wire/raft';
 import { alwaysUnsafe } from '#harness/verdict/cause';
@@ -13,6 +16,7 @@ import { alwaysUnsafe } from '#harness/verdict/cause';
 import { snapshotReplacesAppends } from './appends-in-flight';
 import { TERMS, compactedLog } from './compacted-log';
 import { SENDING_SETTINGS, sendsDrawnSnapshots } from './drawn-snapshots';
+import { sendsFromLongLog } from './long-logs';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 
 const PROPERTY = 'sending snapshots';
@@ -21,12 +25,15 @@ const PROPERTY = 'sending snapshots';
 const DISCARDED = 10;
 const APPLIED = 11;
 
+/** With the default tick of 50 ms, this is an outage of almost two minutes. */
+const SILENT_TICKS_MAX = 2_200;
+
 export const snapshotWhenLogIsGone = gradedTest('lab2c', 'snapshot-when-log-is-gone', {
   ...SNAPSHOT_DEFAULTS,
   title:
     "If the leader has discarded a follower's next entry, the follower gets one snapshot, and then the later entries",
   points: 1,
-  settings: [...SENDING_SETTINGS, CLUSTER_INPUTS],
+  settings: [...SENDING_SETTINGS, CLUSTER_INPUTS, LOG_PADDING],
   docsAnchor: 'sending',
   cases: () => [
     testCase('A follower whose next entry is discarded gets a snapshot', endsTooEarly, { each: [0, 4, 9] }),
@@ -38,6 +45,12 @@ export const snapshotWhenLogIsGone = gradedTest('lab2c', 'snapshot-when-log-is-g
     testCase('Lost appends do not keep the leader from sending snapshots', snapshotReplacesAppends),
     testCase('The later entries follow a snapshot at once', continuesAfterSnapshot, { each: [APPLIED, TERMS.length] }),
     testCase('Sending snapshots works for any ids, indexes and terms', sendsDrawnSnapshots, { onlyWith: ALL_FIELDS }),
+    testCase('A follower that lags far behind gets no snapshot if entries suffice', sendsFromLongLog, {
+      onlyWith: LOG_PADDING,
+    }),
+    testCase('A follower that was silent for long gets a snapshot when it answers', returnsAfterSilence, {
+      onlyWith: LOG_PADDING,
+    }),
   ],
 });
 
@@ -163,7 +176,25 @@ async function waitsForAnswer(context: ScenarioContext): Promise<void> {
 
 async function sendsAgain(context: ScenarioContext): Promise<void> {
   const group = await startLeader(context, TERMS.slice(0, 4));
-  await group.run(HEARTBEAT_TICKS, [1]);
+  await group.run((1 + padding(context, 'lost snapshots', RETRIES_MAX)) * HEARTBEAT_TICKS, [1]);
+  const lost = snapshotsTo(group, 2).length;
+  await expectAnotherSnapshot(group, lost > 1 ? `${lost} snapshots were lost` : 'A snapshot was lost');
+}
+
+async function returnsAfterSilence(context: ScenarioContext): Promise<void> {
+  const group = await startLeader(context, TERMS.slice(0, 4));
+  const [before, ticks] = [group.sent.length, padding(context, 'silent ticks', SILENT_TICKS_MAX)];
+  group.isDropped = ({ to }) => to === 2;
+  await group.run(ticks, [1]);
+  const what = `A follower that needs a snapshot was silent for ${quantity(ticks, 'tick')}`;
+  // A leader may repeat the snapshot now and then, as in `waitsForAnswer`.
+  const [again, limit] = [snapshotsTo(group, 2, before).length, 2 * Math.ceil(ticks / 20)];
+  check(again <= limit, PROPERTY, () => `${what}. Expected at most ${limit} more snapshots for it, found ${again}.`);
+  group.isDropped = isSnapshot;
+  await expectAnotherSnapshot(group, what);
+}
+
+async function expectAnotherSnapshot(group: ScriptedGroup, what: string): Promise<void> {
   const before = group.sent.length;
   await group.run(10 * HEARTBEAT_TICKS, [1]);
   const { length } = snapshotsTo(group, 2, before);
@@ -171,7 +202,7 @@ async function sendsAgain(context: ScenarioContext): Promise<void> {
     length > 0,
     PROPERTY,
     () =>
-      'A snapshot was lost, and the follower answered 10 heartbeats after that. ' +
+      `${what}, and the follower answered 10 heartbeats after that. ` +
       'Expected that the leader sends a snapshot again, found none.',
   );
 }

@@ -1,4 +1,5 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { LOG_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -7,6 +8,7 @@ import type { Ready } from '#kit/raft/ready';
 import { MessageType } from '#kit/wire/raft';
 
 import { type SnapshotFields, compactedLog, snapshotMessage } from './compacted-log';
+import { receivesManySnapshots, receivesWithLongLog } from './long-logs';
 import { SnapshotNode, installed, installedIndexes, messagesOf } from './snapshot-node';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 
@@ -24,6 +26,7 @@ export const staleSnapshots = gradedTest('lab2c', 'stale-snapshots', {
     "A stale snapshot changes nothing. If a snapshot's last entry is in the log but not yet committed, " +
     'only the commit index rises',
   points: 2,
+  settings: [LOG_PADDING],
   docsAnchor: 'stale-snapshots',
   cases: () => [
     testCase('A snapshot at or below the commit index changes nothing, but gets a response', hasNothingNew),
@@ -33,6 +36,12 @@ export const staleSnapshots = gradedTest('lab2c', 'stale-snapshots', {
     testCase('A newer snapshot replaces one that was not handed out yet', overtaken),
     testCase('A snapshot of committed entries is stale even if they are not applied yet', hasCommittedEntries),
     testCase('A snapshot from the leader of an earlier term changes nothing', hasLowerTerm),
+    testCase('A snapshot is compared with a long log as with a short one', receivesWithLongLog, {
+      onlyWith: LOG_PADDING,
+    }),
+    testCase('Each of many snapshots in a row is handled like the first', receivesManySnapshots, {
+      onlyWith: LOG_PADDING,
+    }),
   ],
 });
 

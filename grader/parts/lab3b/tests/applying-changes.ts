@@ -2,7 +2,7 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardRanges } from '#grader/parts/scenarios/awkward-data';
 import { plainRegion } from '#grader/parts/scenarios/describe';
 import { extremeTriples } from '#grader/parts/scenarios/regions/extreme-bounds';
-import { CLUSTER_INPUTS, EXTREME_KEYS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { CLUSTER_INPUTS, EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { expectIndex } from '#grader/parts/scenarios/store/applied-state';
 import { printRegion, readRegion } from '#grader/parts/scenarios/store/read-disk';
 import { thesis } from '#grader/parts/scenarios/references';
@@ -10,6 +10,7 @@ import { printPlain } from '#harness/checkers/compare';
 import { equalValues, printBoth } from '#harness/checkers/difference';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { describeConfChange } from '#kit/raft/message';
 import { encodeCommand } from '#kit/store/command';
 import type { Region } from '#kit/wire/meta';
@@ -28,7 +29,7 @@ const PROPERTY = 'changing peers';
 
 export const applyingChanges = gradedTest('lab3b', 'apply-change-peer', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS, CLUSTER_INPUTS],
+  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, PADDING, CLUSTER_INPUTS],
   title:
     "A change of peers updates the region, its record and Raft's members together. The confVer grows, and the " +
     'version stays the same',
@@ -43,7 +44,7 @@ export const applyingChanges = gradedTest('lab3b', 'apply-change-peer', {
     testCase('A change of the left half of a split does not affect the right half', afterSplit),
     testCase('A follower applies a change that it has not proposed', onFollower),
     testCase('A change keeps the range, even with extreme bounds', extremeKeys, { onlyWith: EXTREME_KEYS }),
-    testCase('A change works in a region with hundreds of peers', manyPeers, { onlyWith: MANY_ITEMS }),
+    testCase('A change works in a region with hundreds of peers', manyPeers, { onlyWith: PADDING }),
     testCase('The new peers come from the region, not from Raft', behindSnapshot, { onlyWith: CLUSTER_INPUTS }),
   ],
 });

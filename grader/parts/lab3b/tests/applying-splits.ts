@@ -2,10 +2,11 @@ import { MAX_KEY_BYTES } from '#kit/limits';
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardRanges } from '#grader/parts/scenarios/awkward-data';
 import { extremeTriples } from '#grader/parts/scenarios/regions/extreme-bounds';
-import { EXTREME_KEYS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { expectIndex } from '#grader/parts/scenarios/store/applied-state';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { bytesOf, concatBytes, printBytes } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { quantity } from '#kit/quantity';
@@ -34,7 +35,7 @@ const PROPERTY = 'splitting';
 
 export const applyingSplits = gradedTest('lab3b', 'apply-split', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS],
+  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, PADDING],
   title:
     'A split increases the version of both halves, and writes both halves in one batch. The new peer starts after ' +
     'the batch is written',
@@ -48,7 +49,7 @@ export const applyingSplits = gradedTest('lab3b', 'apply-split', {
     testCase('The left half of a split can be split again', splitTwice),
     testCase('A follower applies a split, and starts the new peer too', onFollower),
     testCase('A split works with extreme keys and numbers', extremeKeys, { onlyWith: EXTREME_KEYS }),
-    testCase('A split works in a region with hundreds of peers', manyPeers, { onlyWith: MANY_ITEMS }),
+    testCase('A split works in a region with hundreds of peers', manyPeers, { onlyWith: PADDING }),
   ],
 });
 

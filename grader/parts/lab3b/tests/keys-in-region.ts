@@ -3,12 +3,14 @@ import { nearValues } from '#grader/parts/scenarios/near-duplicates';
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardKeys, awkwardRanges, printDistinctly } from '#grader/parts/scenarios/awkward-data';
 import { extremeTriples } from '#grader/parts/scenarios/regions/extreme-bounds';
-import { CLUSTER_INPUTS, EXTREME_KEYS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { CLUSTER_INPUTS, EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { deleteOperation, putOperation } from '#grader/parts/scenarios/store/commands';
+import { RETRIES_MAX, deleteOf, fillerPuts } from '#grader/parts/scenarios/store/padded-writes';
 import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { compareValues } from '#harness/checkers/compare';
 import { check, checkBytes, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, among, padding } from '#harness/scenario/padding';
 import { withArticle } from '#harness/verdict/with-article';
 import { bytesOf, compareBytes, equalBytes, printBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
@@ -16,18 +18,18 @@ import { quantity } from '#kit/quantity';
 import type { Region } from '#kit/wire/meta';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
 
-import { adminFor, compactTo, headerFor, makeRegion, readFor, splitAt, writeFor } from './regions';
+import { adminFor, compactTo, headerFor, makeRegion, putFor, readFor, splitAt, writeFor } from './regions';
 import { has } from './region-model';
 import { RegionStore } from './region-store';
 import { VARIED_DEFAULTS } from './region-values';
 
 const PROPERTY = 'keys of a region';
-/** Enough keys to expose a solution that checks only the first ones. */
-const MANY = 2_000;
+/** With the largest padding, the values of a command have 8 MiB together. */
+const VALUE_BYTES = 1024;
 
 export const keysInRegion = gradedTest('lab3b', 'keys-in-region', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, MANY_ITEMS, CLUSTER_INPUTS],
+  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, PADDING, CLUSTER_INPUTS],
   title: 'A put, a delete or a split is refused if its key is outside the region',
   points: 2,
   references: '',
@@ -37,12 +39,12 @@ export const keysInRegion = gradedTest('lab3b', 'keys-in-region', {
     testCase('An empty end key means no end, and an empty start key means no start', withoutEnd),
     testCase('Keys are compared as bytes', binaryKeys),
     testCase('The error names a key of the command that is outside the region', severalKeys),
-    testCase('A command with many keys is refused even if only its last key is outside', manyKeys),
+    testCase('One key outside the region is found at any place in a command', amongManyKeys),
     testCase('If both the epoch and the key are wrong, the error is EpochNotMatch', epochFirst),
     testCase('A read and a compaction have no keys, so they are valid', withoutKeys),
     testCase('Extreme keys and bounds are compared like all others', extremeKeys, { onlyWith: EXTREME_KEYS }),
     testCase('Even the last byte of a long key is compared', nearDuplicates, { onlyWith: EXTREME_KEYS }),
-    testCase('Even the last key of a very large command is checked', manyLargePuts, { onlyWith: MANY_ITEMS }),
+    testCase('A command is refused however often it is sent', refusesAgain, { onlyWith: PADDING }),
     testCase('Puts and deletes are checked alike, in any order', mixedRequests, { onlyWith: CLUSTER_INPUTS }),
   ],
 });
@@ -160,18 +162,43 @@ function expectBatch(store: RegionStore, region: Region, batch: readonly WriteOp
   else expectRefused(store, region, outside, describe(region, undefined, what), writeFor(region, ...batch));
 }
 
-async function manyKeys(context: ScenarioContext, countMax = MANY, value = ''): Promise<void> {
+/** The other keys ascend, so a command that begins and ends in the region seems to lie in it. */
+async function amongManyKeys(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
-  const count = context.inputs.size('keys', countMax);
-  const inside = Array.from({ length: count }, (_, i) => putOperation(`e${i}`, value));
-  const command = writeFor(region, ...inside, putOperation('x', ''));
-  const what = `command with ${quantity(count, 'put')} of keys in the region, and then one of "x"`;
-  expectRefused(store, region, ['x'], describe(region, undefined, what), command);
+  const value = new Uint8Array(VALUE_BYTES);
+  const others = fillerPuts(2 + padding(context, 'other keys')).map((put, i) =>
+    i % 2 === 0 ? { ...put, value } : deleteOf(put),
+  );
+  const valid = writeFor(region, ...others);
+  const inside = `${quantity(others.length, 'request')} for keys in the region`;
+  expectInside(store, region, undefined, `command with ${inside}`, valid);
+  for (const operation of ['czz', 'm'].flatMap((key) => [putOperation(key, '1'), deleteOperation(key)]))
+    for (const place of ['before', 'around', 'behind'] as const) {
+      const requests = among(writeFor(region, operation).requests, valid.requests, place);
+      const what = `${operation.type} of ${printBytes(operation.key)}, with ${inside} ${place} it`;
+      expectRefused(store, region, [operation.key], describe(region, undefined, what), { ...valid, requests });
+    }
+  const refused = store.checkEpoch(region, { ...valid, header: headerFor(region, { version: 3 }) });
+  check(
+    refused?.epochNotMatch !== undefined,
+    PROPERTY,
+    () =>
+      `A command has an outdated version, and ${inside}. ` +
+      `Expected EpochNotMatch, found ${refused === undefined ? 'that it is valid' : `"${refused.message}"`}.`,
+  );
 }
 
-async function manyLargePuts(context: ScenarioContext): Promise<void> {
-  await manyKeys(context, 10_500, 'v'.repeat(500));
+/** One peer refuses the same put again and again. That changes neither this answer nor the one for a valid put. */
+async function refusesAgain(context: ScenarioContext): Promise<void> {
+  const store = await RegionStore.start(context);
+  const region = makeRegion();
+  const [inside, outside] = [putFor(region, 'e', '1'), putFor(region, 'x', '1')];
+  const count = padding(context, 'earlier refusals', RETRIES_MAX);
+  for (let i = 0; i < count; i++) store.checkEpoch(region, outside);
+  const what = `put after ${quantity(count, 'refusal')}`;
+  expectOutside(store, region, 'x', what, outside);
+  expectInside(store, region, 'e', what, inside);
 }
 
 /** The epoch is checked before the keys, because the key may have been inside the region in the sender's epoch. */

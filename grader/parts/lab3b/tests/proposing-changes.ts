@@ -2,6 +2,7 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { INDEX_OFFSET } from '#grader/parts/scenarios/settings';
 import type { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import { thesis } from '#grader/parts/scenarios/references';
+import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { describeConfChange } from '#kit/raft/message';
@@ -9,6 +10,7 @@ import { decodeCommand, encodeCommand } from '#kit/store/command';
 import { EntryType } from '#kit/wire/raft';
 import type { AdminRequest } from '#kit/wire/raft-command';
 
+import { busyLeaderProposesChange } from './busy-leaders';
 import type { FakeRegionPeer } from './fake-region-peer';
 import { expectHostedInAnyOrder, expectNothingProposed, expectProposal, expectRegionInAnyOrder } from './expectations';
 import { addPeer, adminFor, copyRegion, makeRegion, peerOf, removePeer } from './regions';
@@ -19,7 +21,7 @@ const PROPERTY = 'proposing a change of peers';
 
 export const proposingChanges = gradedTest('lab3b', 'propose-change-peer', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, INDEX_OFFSET],
+  settings: [...VARIED_DEFAULTS.settings, INDEX_OFFSET, READY_PADDING],
   title: 'A valid change of peers is proposed to Raft as a membership change. An invalid change is refused at once',
   points: 2,
   references: thesis('section 4.1'),
@@ -31,6 +33,9 @@ export const proposingChanges = gradedTest('lab3b', 'propose-change-peer', {
     testCase('An addition is refused if its store already has a peer of the region', storeHasPeer),
     testCase('A change that Raft refuses is answered with adminRefused', refusedByRaft),
     testCase('During a leadership transfer, a change is answered with NotLeader', whileTransferring),
+    testCase('A busy leader proposes a change, however often it was refused before', busyLeaderProposesChange, {
+      onlyWith: READY_PADDING,
+    }),
   ],
 });
 

@@ -1,7 +1,12 @@
+import { repeated } from '#grader/parts/scenarios/raft/fake-messages';
+import { APPLIED_STATE } from '#grader/parts/scenarios/store/applied-state';
+import { putOperation } from '#grader/parts/scenarios/store/commands';
 import { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import { printRegion } from '#grader/parts/scenarios/store/read-disk';
 import { ScriptedStore } from '#grader/parts/scenarios/store/scripted-store';
+import { checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import { frozen, share } from '#harness/simulation/own-data';
 import { makeEntry } from '#kit/raft/message';
@@ -27,6 +32,8 @@ import { adminFor, copyRegion } from './regions';
 
 type Propose = (peer: RegionPeer, command: RaftCmdRequest, callback: Callback) => void;
 
+const EARLIER_OPERATION = frozen(putOperation('e', 'of an earlier entry'));
+
 /** How far an entry can have come before it is applied. */
 export const STAGES = ['appended', 'committed'] as const;
 export type Stage = (typeof STAGES)[number];
@@ -49,10 +56,11 @@ export class RegionStore {
   private constructor(
     readonly scripted: ScriptedStore,
     readonly values: RegionValues,
+    private readonly context: ScenarioContext,
   ) {}
 
   static async start(context: ScenarioContext): Promise<RegionStore> {
-    return new RegionStore(await ScriptedStore.start(context), new RegionValues(context));
+    return new RegionStore(await ScriptedStore.start(context), new RegionValues(context), context);
   }
 
   get disk(): ScriptedStore['disk'] {
@@ -158,11 +166,15 @@ export class RegionStore {
     return callback;
   }
 
-  /** Directly calls the solution's function that applies the command, with an empty batch. */
+  /**
+   * Directly calls the solution's function that applies the command. With padding, the batch already has the operations
+   * of earlier entries. The result has only the operations that the function has added.
+   */
   apply(peer: FakeRegionPeer, request: NonNullable<RaftCmdRequest['adminRequest']>): Applied {
     const command = adminFor(peer.region, request);
     const { notes, engine } = this.scripted;
-    const batch: WriteOperation[] = [];
+    const earlier = padding(this.context, 'earlier operations in the batch');
+    const whole = repeated(EARLIER_OPERATION, earlier);
     notes.calls(
       peer,
       () => `applyAdmin ${describeCommand(encodeCommand(command))}`,
@@ -170,7 +182,10 @@ export class RegionStore {
     );
     const type = request.changePeer === undefined ? EntryType.EntryNormal : EntryType.EntryConfChange;
     const entry = makeEntry(peer.raft.term, peer.applyState.appliedIndex + 1, encodeCommand(command), type);
-    const { response, afterWrite } = this.applyAdmin(peer, entry, command, batch);
+    const { response, afterWrite } = this.applyAdmin(peer, entry, command, whole);
+    const batch = whole.filter((operation) => operation !== EARLIER_OPERATION);
+    const lead = 'An admin command was applied. Expected as the number of earlier operations in its batch';
+    checkEqual(whole.length - batch.length, earlier, APPLIED_STATE, lead);
     notes.returned([peer], () => addsToBatch(batch));
     const finish = async (): Promise<void> => {
       await engine.write(batch, { sync: false });

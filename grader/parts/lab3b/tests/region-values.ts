@@ -7,6 +7,7 @@ import { KEY_PREFIX, TERM_OFFSET, withPrefix } from '#grader/parts/scenarios/set
 import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { padding } from '#harness/scenario/padding';
 import type { Peer, Region, RegionEpoch } from '#kit/wire/meta';
 import type { AdminRequest } from '#kit/wire/raft-command';
 
@@ -17,9 +18,12 @@ export const VARIED_DEFAULTS = {
   settings: [{ ...KEY_PREFIX, values: [40, 1_100] }, ID_FACTOR, EPOCH_OFFSET, TERM_OFFSET, EXTRA_PEERS],
 };
 
+/** A real region has a few peers, but `maxReplicas` has no upper limit. */
+const PEERS_MAX = 300;
+
 /** The stores of a region with hundreds of peers. They begin with 1 to 3, and include none of `extraPeers`. */
 export function manyStores(context: ScenarioContext): readonly number[] {
-  return [1, 2, 3, ...Array.from({ length: context.inputs.size('peers', 300) }, (_, i) => 100 + i)];
+  return [1, 2, 3, ...Array.from({ length: padding(context, 'other peers', PEERS_MAX) }, (_, i) => 100 + i)];
 }
 
 /** Each method takes a value as a test writes it, and returns the value for this run. */

@@ -1,11 +1,13 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { thesis } from '#grader/parts/scenarios/references';
+import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { quantity } from '#kit/quantity';
 import { AdminCmdType } from '#kit/wire/raft-command';
 
+import { busyLeaderTransfers } from './busy-leaders';
 import type { FakeRegionPeer } from './fake-region-peer';
 import { expectNothingProposed } from './expectations';
 import { addPeer, adminFor, makeRegion, peerOf, putFor, transferTo } from './regions';
@@ -16,7 +18,7 @@ const PROPERTY = 'transfer command';
 
 export const transferring = gradedTest('lab3b', 'transfer-command', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, CLUSTER_INPUTS],
+  settings: [...VARIED_DEFAULTS.settings, CLUSTER_INPUTS, READY_PADDING],
   title:
     'A transfer command is answered at once, without a proposal. If the target is unknown, the leader does not change',
   points: 1,
@@ -28,6 +30,9 @@ export const transferring = gradedTest('lab3b', 'transfer-command', {
     testCase('A transfer starts even if an earlier command is not applied yet', behindChange, {
       each: STAGES,
       onlyWith: CLUSTER_INPUTS,
+    }),
+    testCase('A busy leader starts a transfer, however many have failed', busyLeaderTransfers, {
+      onlyWith: READY_PADDING,
     }),
   ],
 });

@@ -9,7 +9,7 @@ import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { BalanceInput, BalanceStore, RegionMove } from '#kit/scheduler/balance';
 import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-info';
 import { describeInput, describeMove, indented } from '#grader/parts/scenarios/describe';
-import { share } from '#harness/simulation/own-data';
+import { frozen, share } from '#harness/simulation/own-data';
 import { returns } from '#harness/trace/facts';
 
 import { bestMove, whyForbidden } from './balance-model';
@@ -32,16 +32,27 @@ export class BalanceDecisions {
     return this.decideNext(input);
   }
 
+  /** Like `decide`, but only freezes the input. A copy of the keys of thousands of regions would take too long. */
+  decideLarge(input: BalanceInput): RegionMove | undefined {
+    this.code = this.code.fresh();
+    return this.call(frozen(input), () => `${input.stores.length} stores and ${input.regions.length} regions`);
+  }
+
   /** Like `decide`, but for a later state of the same cluster, so the modules keep their variables. */
   decideNext(input: BalanceInput): RegionMove | undefined {
+    const checkBytes = share({ input });
+    const move = this.call(input, () => describeInput(input));
+    checkBytes('balanceRegion');
+    return move;
+  }
+
+  private call(input: BalanceInput, describe: () => string): RegionMove | undefined {
     this.notes.call(
-      () => `balanceRegion of ${describeInput(input)}`,
+      () => `balanceRegion of ${describe()}`,
       () => ({ method: 'balanceRegion' }),
     );
-    const checkBytes = share({ input });
     const move = this.code.load('#labs/lab3c/balance-region').balanceRegion(input) ?? undefined;
     this.notes.result(() => returns(describeMove(move)));
-    checkBytes('balanceRegion');
     return move && moveOf(move.regionId, move.fromStore, move.toStore);
   }
 

@@ -2,25 +2,26 @@
  * Clusters with more stores and regions than a plausible limit in a loop. Their inputs are too long for a message, so
  * each is described in words.
  */
-import { check, checkSame } from '#harness/scenario/check';
+import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { padding } from '#harness/scenario/padding';
 import type { Setting } from '#harness/scenario/settings';
+import { frozen } from '#harness/simulation/own-data';
+import type { Property } from '#harness/verdict/property';
 import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
 import type { RegionInfo } from '#kit/scheduler/region-info';
-import { sampleInfo } from '#kit/scheduler/testing/sample-info';
+import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-info';
 import { describeMove } from '#grader/parts/scenarios/describe';
+import { RETRIES_MAX } from '#grader/parts/scenarios/store/padded-writes';
 
 import { BalanceDecisions, inputOf, moveOf, rangeAt, storesOf } from './balance-decisions';
 import { ReportedCluster } from './reported-cluster';
 
 const MANY = 1_200;
 
-/** The number of regions with the setting `manyItems`. */
-export const THOUSANDS = 4_200;
-
 /** Each input has exactly one allowed move, which comes after many forbidden ones. */
 export async function oneMoveAmongMany(context: ScenarioContext): Promise<void> {
-  const count = context.inputs.size('regions', MANY);
+  const count = context.inputs.size('stores', MANY);
   const decisions = await BalanceDecisions.start(context);
   const expect = (input: BalanceInput, expected: RegionMove, why: string): void => {
     checkSame(decisions.decide(input), expected, 'source and target', {
@@ -28,13 +29,6 @@ export async function oneMoveAmongMany(context: ScenarioContext): Promise<void> 
       message: (wanted, found) => `${why}. Expected ${wanted}, found ${found}.`,
     });
   };
-  const large = Array.from({ length: count }, (_, i) => ({ id: i + 1, stores: [2, 1, 3], size: 60 }));
-  expect(
-    inputOf(storesOf([100, 10, 10, 0]), ...large, { id: count + 1, stores: [2, 1, 3], size: 1 }),
-    moveOf(count + 1, 1, 4),
-    `Store 1 is the fullest store and has ${count + 1} regions. ` +
-      'All but the last one in the input are too large to move',
-  );
   const full = Array.from({ length: count }, () => 100);
   expect(
     inputOf(storesOf([...full, 50, 40, 40, 0]), { id: 7, stores: [count + 1, count + 2, count + 3] }),
@@ -52,55 +46,135 @@ export async function oneMoveAmongMany(context: ScenarioContext): Promise<void> 
   );
 }
 
-/** The source has thousands of peers with one role, and the last of them must move. */
-export async function lastOfThousands(context: ScenarioContext): Promise<void> {
-  const count = context.inputs.size('regions', THOUSANDS);
+/** Store 1 is the fullest store that is up, and store 5 the emptiest. */
+const STORES = storesOf([100, 60, 55, 10, 5, 200, 0], [6, 7]);
+
+/** The role of a region's peer on store 1. */
+const ROLES = {
+  'pending peer': { stores: [2, 1, 3], pending: [1] },
+  follower: { stores: [2, 1, 3] },
+  leader: { stores: [1, 2, 3] },
+} as const;
+
+/** Regions that a short cut would move. Only the last one can move, and not from store 1. */
+const TEMPTING = [
+  { stores: [2, 1], pending: [1] },
+  { stores: [6, 2, 3], size: 1 },
+] as const;
+
+/** One region, at the beginning, in the middle or at the end of the input, has the only right move. */
+export async function bestMoveAmongRegions(context: ScenarioContext): Promise<void> {
+  const count = padding(context, 'other regions') + 1 + TEMPTING.length;
   const decisions = await BalanceDecisions.start(context);
-  const roles = { leaders: {}, followers: { stores: [2, 1, 3] }, 'pending peers': { stores: [2, 1, 3], pending: [1] } };
-  for (const [role, options] of Object.entries(roles)) {
-    const regions = Array.from({ length: count }, (_, i) => ({ ...options, id: i + 1, size: i + 1 < count ? 60 : 1 }));
-    checkSame(
-      decisions.decide(inputOf(storesOf([100, 10, 10, 0]), ...regions)),
-      moveOf(count, 1, 4),
-      'source and target',
-      {
+  const infoAt = (i: number, options: SampleOptions): RegionInfo =>
+    frozen(sampleInfo({ ...options, id: i + 1, range: rangeAt(i, count) }));
+  const regionsOf = (kinds: readonly SampleOptions[]): RegionInfo[] =>
+    Array.from({ length: count }, (_, i) => infoAt(i, kinds[i % kinds.length]!));
+  const expect = (others: RegionInfo[], why: string, best: SampleOptions, [from, to]: [number, number]): void => {
+    for (const position of [0, count >> 1, count - 1]) {
+      const regions = others.with(position, infoAt(position, best));
+      for (const [i, options] of TEMPTING.entries()) {
+        const next = (position + 1 + i) % count;
+        regions[next] = infoAt(next, options);
+      }
+      const move = decisions.decideLarge({ stores: STORES, regions, maxReplicas: 3 });
+      checkSame(move, moveOf(position + 1, from, to), 'source and target', {
         print: describeMove,
         message: (wanted, found) =>
-          `Store 1 is the fullest store and has ${count} ${role}. All but the last one in the input are too large ` +
-          `to move. Expected ${wanted}, found ${found}.`,
-      },
-    );
+          `There are ${count} regions, and store 1 is the fullest. ${why}. Expected ${wanted}, found ${found}.`,
+      });
+    }
+  };
+
+  const tooLarge = regionsOf(Object.values(ROLES).map((role) => ({ ...role, size: 60 })));
+  for (const [name, role] of Object.entries(ROLES))
+    expect(tooLarge, `Only one of its regions can move, in which it has the ${name}`, role, [1, 5]);
+  expect(tooLarge, 'Only one of its regions can move, which has a peer on store 5', { stores: [1, 5, 2] }, [1, 4]);
+  const elsewhere = { stores: [3, 2, 6], pending: [2] };
+  expect(tooLarge, 'None of its regions can move, but a pending peer on store 2 can', elsewhere, [2, 5]);
+  const movable = regionsOf([ROLES.leader, ROLES.follower]);
+  expect(movable, 'Its followers and leaders can move, but so can one pending peer', ROLES['pending peer'], [1, 5]);
+  const led = movable.map((info, i) => (i % 2 === 0 ? info : tooLarge[i]!));
+  expect(led, 'Many of its leaders can move, but so can one follower', ROLES.follower, [1, 5]);
+}
+
+/** For a long time no move is possible. Then one is, but the scheduler fails to carry it out again and again. */
+export async function decidesAgain(context: ScenarioContext): Promise<void> {
+  const count = 1 + padding(context, 'earlier calls', RETRIES_MAX);
+  const decisions = await BalanceDecisions.start(context);
+  for (const [notUp, expected] of [
+    [[4], undefined],
+    [[], moveOf(7, 1, 4)],
+  ] as const) {
+    const input = inputOf(storesOf([100, 50, 40, 0], notUp), { id: 7 });
+    const what = `Region 7 can move only to store 4, which is ${expected === undefined ? 'not up' : 'up again'}`;
+    for (let call = 1; call <= count; call++)
+      checkSame(decisions.decideNext(input), expected, 'source and target', {
+        print: describeMove,
+        message: (wanted, found) => `${what}. In call ${call} with this input, expected ${wanted}, found ${found}.`,
+      });
   }
 }
 
 /**
- * One heartbeat overlaps all known regions. Only the last of them has a newer epoch, which makes the heartbeat stale.
+ * The first, the middle and the last of many regions get higher versions, one after the other. Each time, that region
+ * alone makes a heartbeat with all keys stale. In the end, one heartbeat replaces all regions.
  */
-export async function manyReplaced(context: ScenarioContext, countMax = MANY): Promise<void> {
-  const count = context.inputs.size('regions', countMax);
-  const known = Array.from({ length: count }, (_, i) =>
-    sampleInfo({ id: i + 1, range: rangeAt(i, count), version: i === count - 1 ? 3 : 1 }),
-  );
+export async function heartbeatsAmongRegions(context: ScenarioContext): Promise<void> {
+  const count = 3 + padding(context, 'other regions');
+  const at = (i: number): SampleOptions => ({ id: i + 1, range: rangeAt(i, count), pending: [2], confVer: 2, term: 2 });
   const cluster = await ReportedCluster.start(context);
-  cluster.preload(known);
-  const heartbeat = { id: count + 1, stores: [1, 2, 3, 4, 5, 6, 7, 8, 9] };
-  const what =
-    `The scheduler knows ${count} regions. The last one has version 3, and all others have version 1. ` +
-    'A heartbeat of a region with all keys';
-  const old = cluster.report(sampleInfo({ ...heartbeat, version: 2 }));
-  check(
-    !old,
-    'stale heartbeats',
-    () => `${what} has version 2. Expected that it is refused as stale, found that it is accepted.`,
-  );
-  const next = sampleInfo({ ...heartbeat, version: 3 });
-  check(
-    cluster.report(next),
-    'region heartbeats',
-    () => `${what} has version 3. Expected that it is accepted, found that it is refused.`,
-  );
-  cluster.expectRegions([next], 'region heartbeats', `${what} has version 3, and replaces them`);
-  cluster.expectCounters('store counters', `${what} has version 3, and replaces them`);
+  cluster.preload(Array.from({ length: count }, (_, i) => sampleInfo(at(i))));
+  const expect = (isAccepted: boolean, property: Property, options: SampleOptions, why: string): void => {
+    const info = sampleInfo(options);
+    const what = `The scheduler knows ${count} regions, and a heartbeat of region ${info.region.id} ${why}`;
+    const outcome = (accepted: boolean): string => (accepted ? 'accepted' : 'refused');
+    checkEqual(outcome(cluster.report(info)), outcome(isAccepted), property, `${what}. Expected that it is`);
+    if (isAccepted) cluster.expectKnown(info, 'region heartbeats', what);
+  };
+  const whole = { id: count + 1, confVer: 2, term: 2, stores: [1, 2, 3, 4, 5, 6, 7, 8, 9] };
+  for (const [step, position] of [0, count >> 1, count - 1].entries()) {
+    const own = { ...at(position), version: step + 2 };
+    expect(true, 'region heartbeats', own, 'has a higher version');
+    expect(true, 'region heartbeats', { ...own, size: 11 }, 'has only a new size');
+    expect(true, 'region heartbeats', { ...own, size: 11, pending: [] }, 'has only fewer pending peers');
+    expect(true, 'region heartbeats', { ...own, stores: [3, 1, 2], term: 3 }, 'has a new leader');
+    expect(false, 'deposed leaders', own, 'has a lower term');
+    expect(false, 'stale heartbeats', { ...own, term: 3, confVer: 1 }, 'has a lower confVer');
+    const why = `has all keys, and a lower version than region ${position + 1}`;
+    expect(false, 'stale heartbeats', { ...whole, version: step + 1 }, why);
+  }
+  expect(false, 'deposed leaders', { ...whole, id: count, version: 4 }, 'has all keys and a lower term');
+  cluster.expectSums(`The scheduler knows ${count} regions, three of which have changed their leaders`);
+  const next = { ...whole, version: 4 };
+  expect(true, 'region heartbeats', next, 'has all keys and the highest version');
+  const replaced = `A heartbeat with all keys was accepted, and replaces ${count} regions`;
+  checkEqual(cluster.size, 1, 'region heartbeats', `${replaced}. Expected as the number of known regions`);
+  cluster.expectSums(replaced);
+}
+
+/** A deposed leader that is cut off from its peers keeps reporting. However long it does, it stays out of date. */
+export async function staleAgain(context: ScenarioContext): Promise<void> {
+  const count = 1 + padding(context, 'earlier heartbeats', RETRIES_MAX);
+  const known = { version: 2, confVer: 2, term: 2 };
+  const cluster = await ReportedCluster.knowing(context, known);
+  for (const [field, property] of [
+    ['term', 'deposed leaders'],
+    ['version', 'stale heartbeats'],
+    ['confVer', 'stale heartbeats'],
+  ] as const) {
+    const stale = sampleInfo({ ...known, [field]: 1 });
+    for (let number = 1; number <= count; number++)
+      check(
+        !cluster.report(stale),
+        property,
+        () =>
+          `Heartbeat ${number} in a row has a lower ${field}. Expected that it is refused, found that it is accepted.`,
+      );
+  }
+  const next = { ...known, size: 99 };
+  cluster.expectAccepted(next, 'region heartbeats', 'earlier refusals do not matter');
+  cluster.expectRegions([sampleInfo(next)], 'region heartbeats', 'A heartbeat was accepted after many stale ones');
 }
 
 export const KNOWN_REGIONS: Setting<number> = {

@@ -1,11 +1,12 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardRanges } from '#grader/parts/scenarios/awkward-data';
 import { extremeTriples } from '#grader/parts/scenarios/regions/extreme-bounds';
-import { EXTREME_KEYS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { tidb } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 
-import { THOUSANDS, manyReplaced } from './large-clusters';
+import { heartbeatsAmongRegions, staleAgain } from './large-clusters';
 import { type HeartbeatOptions, ReportedCluster, heartbeatOf } from './reported-cluster';
 
 const PROPERTY = 'region heartbeats';
@@ -13,7 +14,7 @@ const PROPERTY = 'region heartbeats';
 export const overlappingRegions = gradedTest('lab3c', 'overlapping-regions', {
   title: 'The region of an accepted heartbeat replaces all known regions that overlap it. Other regions stay',
   points: 2,
-  settings: [EXTREME_KEYS, MANY_ITEMS],
+  settings: [EXTREME_KEYS, PADDING],
   recordsName: true,
   references: tidb('section 4.1.3'),
   docsAnchor: 'accepted-heartbeats',
@@ -23,12 +24,9 @@ export const overlappingRegions = gradedTest('lab3c', 'overlapping-regions', {
     testCase('A region replaces those that it overlaps or whose id it has, and no others', partly),
     testCase('A region does not replace its neighbours, even if their bounds are similar', similarBounds),
     testCase('The heartbeat of an unknown region on unknown stores is accepted', unknownRegions),
-    testCase('A heartbeat is compared with each of the many regions that it overlaps', manyReplaced),
+    testCase('The rules for heartbeats hold among any number of regions', heartbeatsAmongRegions),
     testCase('Overlaps are found even if the bounds are extreme keys', extremeKeys, { onlyWith: EXTREME_KEYS }),
-    testCase('A heartbeat is compared with each of thousands of regions', manyReplaced, {
-      onlyWith: MANY_ITEMS,
-      each: [THOUSANDS],
-    }),
+    testCase('A stale heartbeat is refused however often it is sent', staleAgain, { onlyWith: PADDING }),
   ],
 });
 

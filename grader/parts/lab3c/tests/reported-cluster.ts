@@ -82,6 +82,11 @@ export class ReportedCluster {
     return describeInfos(this.cluster.regions.all());
   }
 
+  /** The number of known regions. */
+  get size(): number {
+    return this.cluster.regions.size;
+  }
+
   get counters(): string {
     return describeCounters(this.cluster.counters);
   }
@@ -192,6 +197,23 @@ export class ReportedCluster {
       message: (wanted, found) =>
         `${sentence(when)}The scheduler knows\n${indented(this.regions)}\n` +
         `Expected the counters\n${indented(wanted)}\nFound:\n${indented(found)}`,
+    });
+  }
+
+  /** Like `expectCounters`, but the message does not list the regions. */
+  expectSums(when: string): void {
+    checkLines(plainCounters(this.cluster.counters), recount(this.cluster.regions.all()), 'store counters', {
+      print: describeCounters,
+      message: (wanted, found) => `${when}. Expected the counters\n${indented(wanted)}\nFound:\n${indented(found)}`,
+    });
+  }
+
+  /** Checks what the scheduler knows of one region. */
+  expectKnown(expected: RegionInfo, property: Property, when: string): void {
+    const known = this.cluster.regions.get(expected.region.id);
+    checkLines(known ? [plainInfo(known)] : [], [plainInfo(expected)], property, {
+      print: describeInfos,
+      message: (wanted, found) => `${when}. Expected the region\n${indented(wanted)}\nFound:\n${indented(found)}`,
     });
   }
 

@@ -1,10 +1,10 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { MANY_ITEMS } from '#grader/parts/scenarios/settings';
 import { tidb } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 
 import { BalanceDecisions, inputOf, moveOf, storesOf } from './balance-decisions';
-import { lastOfThousands, oneMoveAmongMany } from './large-clusters';
+import { bestMoveAmongRegions, decidesAgain, oneMoveAmongMany } from './large-clusters';
 
 const PROPERTY = 'source and target';
 
@@ -13,7 +13,7 @@ export const sourceAndTarget = gradedTest('lab3c', 'source-and-target', {
     'A region moves from the fullest store to the emptiest store that has no peer of the region. Both stores must ' +
     'be up',
   points: 2,
-  settings: [MANY_ITEMS],
+  settings: [PADDING],
   recordsName: true,
   references: tidb('section 4.1.3'),
   docsAnchor: 'source-and-target',
@@ -23,8 +23,9 @@ export const sourceAndTarget = gradedTest('lab3c', 'source-and-target', {
     testCase('If stores have the same size, any of them can be chosen', sameSize),
     testCase('Stores are compared by their sizes in the input', sizesOfTheInput),
     testCase('If no move is possible, balanceRegion returns undefined', nothingToMove),
-    testCase('The only possible move is found among many stores and regions', oneMoveAmongMany),
-    testCase('The last of thousands of regions is tried too', lastOfThousands, { onlyWith: MANY_ITEMS }),
+    testCase('The only possible move is found among many stores', oneMoveAmongMany),
+    testCase('The best move is found among any number of regions', bestMoveAmongRegions, { onlyWith: PADDING }),
+    testCase('Earlier calls do not change the move', decidesAgain, { onlyWith: PADDING }),
   ],
 });
 

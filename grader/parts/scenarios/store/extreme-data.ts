@@ -1,25 +1,11 @@
 /** Data at the limits: very many items, very large values, and keys at the ends of the key space. */
 import { sortedDistinct } from '#grader/parts/scenarios/awkward-data';
-import { MANY_ITEMS } from '#grader/parts/scenarios/settings';
-import type { ScenarioContext } from '#harness/scenario/context';
-import type { Setting } from '#harness/scenario/settings';
 import { bytesOf } from '#kit/bytes';
 import type { KeyValue, WriteOperation } from '#kit/engine';
 import { MAX_KEY_BYTES } from '#kit/limits';
 import { raftStateKey, storeIdentKey } from '#kit/store/layout';
 
-/** `MANY_ITEMS` for a test with this number of seeds. Its case is expensive, so just one of the seeds runs it. */
-export function manyItemsOnce(seeds: number): Setting<boolean> {
-  const drawing = seeds - Math.ceil(seeds / 3);
-  return { ...MANY_ITEMS, values: Array.from({ length: drawing }, (_, i) => i === drawing - 1) };
-}
-
 export const MIB = 2 ** 20;
-
-/** A number of items above the limits that a solution is likely to have. */
-export function itemCount(context: ScenarioContext, usual = 4_200): number {
-  return context.inputs.size('many items', usual);
-}
 
 /** Small entries, in ascending order of their keys, which begin with the letter `prefix`. No two values are equal. */
 export function numberedEntries(prefix: string, count: number): KeyValue[] {

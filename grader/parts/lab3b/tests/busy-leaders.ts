@@ -1,0 +1,112 @@
+/**
+ * Goal: a leader treats an admin command in the same way, however many commands wait, and however often this one has
+ * failed. A busy region is the one that most needs to be split or moved, and the scheduler repeats its orders until
+ * they succeed.
+ */
+import { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
+import { RETRIES_MAX } from '#grader/parts/scenarios/store/padded-writes';
+import { checkEqual } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { padding } from '#harness/scenario/padding';
+import type { Property } from '#harness/verdict/property';
+import { quantity } from '#kit/quantity';
+import { encodeCommand } from '#kit/store/command';
+import type { AdminRequest } from '#kit/wire/raft-command';
+
+import { expectNothingProposed } from './expectations';
+import type { FakeRegionPeer } from './fake-region-peer';
+import { RegionStore } from './region-store';
+import { addPeer, adminFor, makeRegion, peerOf, putFor, removePeer, splitAt, transferTo } from './regions';
+
+/** The leader of region 7, with many puts that are not committed. */
+class BusyLeader {
+  readonly puts: number;
+  /** How often a command fails before the one that must succeed. */
+  readonly attempts: number;
+  private readonly waiting = new FakeCallback('A put that waits for its commit');
+
+  private constructor(
+    context: ScenarioContext,
+    private readonly store: RegionStore,
+    readonly peer: FakeRegionPeer,
+    private readonly property: Property,
+  ) {
+    this.puts = padding(context, 'waiting puts');
+    this.attempts = padding(context, 'failed attempts', RETRIES_MAX);
+    const [data, callback] = [encodeCommand(putFor(peer.region, 'e', '1')), this.waiting.view()];
+    for (let i = 0; i < this.puts; i++) {
+      const { index, term } = peer.raft.append(data);
+      peer.proposals.push({ index, term, callback });
+    }
+  }
+
+  static async start(context: ScenarioContext, property: Property, stores?: readonly number[]): Promise<BusyLeader> {
+    const store = await RegionStore.start(context);
+    return new BusyLeader(context, store, await store.peer(makeRegion(stores && { stores })), property);
+  }
+
+  send(request: AdminRequest, name: string, attempt: number): FakeCallback {
+    const what = `${name} (attempt ${attempt}), while ${quantity(this.puts, 'put waits', 'puts wait')}`;
+    const callback = this.store.request(this.peer, adminFor(this.peer.region, request), what, this.property);
+    this.waiting.expectNothingYet('an admin command decides nothing about it');
+    return callback;
+  }
+}
+
+/** The command is refused while the leader transfers its leadership. That transfer fails, so it must then be proposed. */
+function proposesAtLast(leader: BusyLeader, request: AdminRequest, name: string, property: Property): void {
+  const { peer, puts, attempts } = leader;
+  peer.raft.isTransferring = true;
+  for (let attempt = 1; attempt <= attempts; attempt++)
+    leader.send(request, name, attempt).expectNotLeader('the leader transfers its leadership');
+  expectNothingProposed(peer, puts, property, `${name} was refused`);
+  peer.raft.isTransferring = false;
+  const callback = leader.send(request, name, attempts + 1);
+  callback.expectNothingYet('it is possible now, and its entry is not committed');
+  checkEqual(peer.raft.entries.length, puts + 1, property, `${callback.what}. Expected as the number of entries`);
+  checkEqual(peer.proposals.length, puts + 1, property, `${callback.what}. Expected as the number of proposals`);
+}
+
+export async function busyLeaderProposesChange(context: ScenarioContext): Promise<void> {
+  const property = 'proposing a change of peers';
+  const leader = await BusyLeader.start(context, property);
+  const second = leader.send(addPeer({ id: 99, storeId: 2 }), 'The addition of a second peer on store 2', 1);
+  second.expectAdminRefused('a store has at most one peer of a region');
+  proposesAtLast(leader, addPeer(peerOf(7, 4)), 'The addition of peer 74', property);
+}
+
+export async function busyLeaderProposesSplit(context: ScenarioContext): Promise<void> {
+  const property = 'proposing a split';
+  const leader = await BusyLeader.start(context, property);
+  leader.send(splitAt('d', 8), 'A split at the start key', 1).expectAdminRefused('the left half would be empty');
+  proposesAtLast(leader, splitAt('g', 8), 'A split at "g"', property);
+}
+
+/** The target does not answer, so Raft gives up each transfer. */
+export async function busyLeaderTransfers(context: ScenarioContext): Promise<void> {
+  const property = 'transfer command';
+  const leader = await BusyLeader.start(context, property);
+  for (let attempt = 1; attempt <= leader.attempts + 1; attempt++) {
+    const callback = leader.send(transferTo(peerOf(7, 2)), 'A transfer to peer 72', attempt);
+    callback.expectDone('a transfer is answered when it has started');
+    expectNewTransfer(leader.peer, property, callback.what);
+  }
+}
+
+export async function busyLeaderOfTwoHandsOver(context: ScenarioContext): Promise<void> {
+  const property = 'leader of two peers';
+  const leader = await BusyLeader.start(context, property, [1, 2]);
+  for (let attempt = 1; attempt <= leader.attempts + 1; attempt++) {
+    const callback = leader.send(removePeer(peerOf(7, 1)), 'The removal of the leader of two peers', attempt);
+    const next = callback.expectNotLeader('the other peer can remove this one when it leads').leader;
+    checkEqual(next?.id, 72, property, `${callback.what}. Expected NotLeader with the peer`);
+    expectNewTransfer(leader.peer, property, callback.what);
+  }
+}
+
+/** Expects one transfer to peer 72, and lets it time out. */
+function expectNewTransfer({ raft }: FakeRegionPeer, property: Property, what: string): void {
+  const targets = raft.transfers.splice(0).join(', ') || 'no peer';
+  checkEqual(targets, '72', property, `${what}. Expected a call of raft.transferLeader to`);
+  raft.isTransferring = false;
+}

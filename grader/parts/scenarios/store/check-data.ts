@@ -1,0 +1,36 @@
+import { compareValues } from '#harness/checkers/compare';
+import { check, printValue } from '#harness/scenario/check';
+import type { Property } from '#harness/verdict/property';
+import { compareBytes, equalBytes, printBytes } from '#kit/bytes';
+import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
+import type { KeyValue } from '#kit/engine';
+import type { MemTree } from '#kit/engines/mem-tree';
+
+/** Compares the data of clients in linear time, and names the first key that differs. Every difference is unsafe. */
+export function checkSameData(found: MemTree, expected: MemTree, property: Property, what: string): void {
+  for (const cf of DATA_COLUMN_FAMILIES) {
+    const key = firstDifferentKey(found.cursor(cf), expected.cursor(cf));
+    if (key === undefined) continue;
+    const [wanted, actual] = [printValue(expected.get(cf, key)), printValue(found.get(cf, key))];
+    check(
+      false,
+      property,
+      () => `${what}. At ${cf}/${printBytes(key)}, expected ${wanted}, found ${actual}.`,
+      () => ({ key: printBytes(key), comparison: compareValues(wanted, actual, 'value'), unsafe: true }),
+    );
+  }
+}
+
+interface Cursor {
+  next(): KeyValue | undefined;
+}
+
+function firstDifferentKey(leftCursor: Cursor, rightCursor: Cursor): Uint8Array | undefined {
+  for (;;) {
+    const [left, right] = [leftCursor.next(), rightCursor.next()];
+    if (left === undefined || right === undefined) return (left ?? right)?.key;
+    const order = compareBytes(left.key, right.key);
+    if (order > 0) return right.key;
+    if (order < 0 || !equalBytes(left.value, right.value)) return left.key;
+  }
+}
