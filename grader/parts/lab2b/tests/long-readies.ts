@@ -66,10 +66,10 @@ export async function followerAppliesLongReady(context: ScenarioContext): Promis
   await round.commitAndApply(`A follower had a snapshot and ${entries.length} committed entries in one ready`);
 }
 
-/** A client waits for each command. Every fourth plain command is a read. */
+/** A client waits for each command. Every second plain command is a read. */
 export async function leaderAppliesLongReady(context: ScenarioContext): Promise<void> {
   const fillers = fillerPuts(padding(context, 'other commands', ANSWERS_MAX)).map((put, i): Step =>
-    i % 4 === 3 ? { kind: 'read' } : { kind: 'write', batch: [put] },
+    i % 2 === 1 ? { kind: 'read' } : { kind: 'write', batch: [put] },
   );
   const round = await LongRound.start(context, inAllPlaces(hardSteps, fillers), 0);
   round.proposeAll();

@@ -56,7 +56,10 @@ export async function installsHugeRegion(code: NodeCode): Promise<void> {
 
 /** The keys end with their number, in three bytes. The old ones begin with "c", and the new ones with "d". */
 function numberedKey(letter: 'c' | 'd', number: number): Uint8Array {
-  return new Uint8Array([letter.charCodeAt(0), number >> 16, number >> 8, number]);
+  const key = new Uint8Array(4);
+  key[0] = letter.charCodeAt(0);
+  for (let i = 1; i < 4; i++) key[i] = number >> (8 * (3 - i));
+  return key;
 }
 
 /** Encoding is slow, so one encoded entry is repeated. Its value is empty, so it ends with its key. */

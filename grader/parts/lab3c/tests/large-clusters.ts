@@ -56,46 +56,50 @@ const ROLES = {
   leader: { stores: [1, 2, 3] },
 } as const;
 
-/** Regions that a short cut would move. Only the last one can move, and not from store 1. */
+/** A short cut would move one of these regions. The first lacks a peer, and the second has none on store 1. */
 const TEMPTING = [
   { stores: [2, 1], pending: [1] },
   { stores: [6, 2, 3], size: 1 },
 ] as const;
 
-/** One region, at the beginning, in the middle or at the end of the input, has the only right move. */
+/** One region has the only right move. It is the last one in the input, unless a step says otherwise. */
 export async function bestMoveAmongRegions(context: ScenarioContext): Promise<void> {
   const count = padding(context, 'other regions') + 1 + TEMPTING.length;
   const decisions = await BalanceDecisions.start(context);
   const infoAt = (i: number, options: SampleOptions): RegionInfo =>
     frozen(sampleInfo({ ...options, id: i + 1, range: rangeAt(i, count) }));
-  const regionsOf = (kinds: readonly SampleOptions[]): RegionInfo[] =>
-    Array.from({ length: count }, (_, i) => infoAt(i, kinds[i % kinds.length]!));
-  const expect = (others: RegionInfo[], why: string, best: SampleOptions, [from, to]: [number, number]): void => {
-    for (const position of [0, count >> 1, count - 1]) {
-      const regions = others.with(position, infoAt(position, best));
-      for (const [i, options] of TEMPTING.entries()) {
-        const next = (position + 1 + i) % count;
-        regions[next] = infoAt(next, options);
-      }
-      const move = decisions.decideLarge({ stores: STORES, regions, maxReplicas: 3 });
-      checkSame(move, moveOf(position + 1, from, to), 'source and target', {
-        print: describeMove,
-        message: (wanted, found) =>
-          `There are ${count} regions, and store 1 is the fullest. ${why}. Expected ${wanted}, found ${found}.`,
-      });
-    }
+  const expect = (
+    others: RegionInfo[],
+    why: string,
+    best: SampleOptions,
+    [from, to]: number[],
+    at = count - 1,
+  ): void => {
+    const regions = [...others];
+    for (const [i, options] of [best, ...TEMPTING].entries())
+      regions[(at + i) % count] = infoAt((at + i) % count, options);
+    const move = decisions.decideLarge({ stores: STORES, regions, maxReplicas: 3 });
+    checkSame(move, moveOf(at + 1, from!, to!), 'source and target', {
+      print: describeMove,
+      message: (wanted, found) =>
+        `There are ${count} regions, and store 1 is the fullest. ${why}. Expected ${wanted}, found ${found}.`,
+    });
   };
 
-  const tooLarge = regionsOf(Object.values(ROLES).map((role) => ({ ...role, size: 60 })));
+  const roles = Object.values(ROLES);
+  const tooLarge = Array.from({ length: count }, (_, i) => infoAt(i, { ...roles[i % roles.length], size: 60 }));
   for (const [name, role] of Object.entries(ROLES))
     expect(tooLarge, `Only one of its regions can move, in which it has the ${name}`, role, [1, 5]);
-  expect(tooLarge, 'Only one of its regions can move, which has a peer on store 5', { stores: [1, 5, 2] }, [1, 4]);
+  expect(tooLarge, 'Only one of its regions can move, which has a peer on store 5', { stores: [1, 5, 2] }, [1, 4], 0);
   const elsewhere = { stores: [3, 2, 6], pending: [2] };
   expect(tooLarge, 'None of its regions can move, but a pending peer on store 2 can', elsewhere, [2, 5]);
-  const movable = regionsOf([ROLES.leader, ROLES.follower]);
-  expect(movable, 'Its followers and leaders can move, but so can one pending peer', ROLES['pending peer'], [1, 5]);
-  const led = movable.map((info, i) => (i % 2 === 0 ? info : tooLarge[i]!));
-  expect(led, 'Many of its leaders can move, but so can one follower', ROLES.follower, [1, 5]);
+  const withSmall = (isSmall: (info: RegionInfo) => boolean): RegionInfo[] =>
+    tooLarge.map((info) => (isSmall(info) ? { ...info, approximateSize: 1 } : info));
+  const notPending = withSmall(({ pendingPeers }) => pendingPeers.length === 0);
+  for (const at of [count >> 1, count - 1])
+    expect(notPending, 'Its followers and leaders can move, and one pending peer', ROLES['pending peer'], [1, 5], at);
+  const led = withSmall(({ leader }) => leader.storeId === 1);
+  expect(led, 'Its leaders can move, and one follower', ROLES.follower, [1, 5]);
 }
 
 /** For a long time no move is possible. Then one is, but the scheduler fails to carry it out again and again. */
@@ -118,7 +122,7 @@ export async function decidesAgain(context: ScenarioContext): Promise<void> {
 
 /**
  * The first, the middle and the last of many regions get higher versions, one after the other. Each time, that region
- * alone makes a heartbeat with all keys stale. In the end, one heartbeat replaces all regions.
+ * alone makes a heartbeat with all keys stale. In the end, one heartbeat replaces many regions.
  */
 export async function heartbeatsAmongRegions(context: ScenarioContext): Promise<void> {
   const count = 3 + padding(context, 'other regions');
@@ -145,13 +149,16 @@ export async function heartbeatsAmongRegions(context: ScenarioContext): Promise<
     expect(false, 'stale heartbeats', { ...whole, version: step + 1 }, why);
   }
   expect(false, 'deposed leaders', { ...whole, id: count, version: 4 }, 'has all keys and a lower term');
-  cluster.expectSums(`The scheduler knows ${count} regions, three of which have changed their leaders`);
-  const next = { ...whole, version: 4 };
-  expect(true, 'region heartbeats', next, 'has all keys and the highest version');
-  const replaced = `A heartbeat with all keys was accepted, and replaces ${count} regions`;
-  checkEqual(cluster.size, 1, 'region heartbeats', `${replaced}. Expected as the number of known regions`);
+  const kept = Math.max(0, count - REPLACED_MAX);
+  const next = { ...whole, range: [rangeAt(kept, count)[0], ''], version: 4 } as const;
+  expect(true, 'region heartbeats', next, `overlaps the last ${count - kept}, and has the highest version`);
+  const replaced = `The scheduler knew ${count} regions, and a heartbeat has replaced the last ${count - kept}`;
+  checkEqual(cluster.size, kept + 1, 'region heartbeats', `${replaced}. Expected as the number of known regions`);
   cluster.expectSums(replaced);
 }
+
+/** Regions are not merged, so a real heartbeat replaces few. The given code needs quadratic time to replace many. */
+const REPLACED_MAX = 4_200;
 
 /** A deposed leader that is cut off from its peers keeps reporting. However long it does, it stays out of date. */
 export async function staleAgain(context: ScenarioContext): Promise<void> {

@@ -11,6 +11,9 @@ export interface RecordedWrite {
   readonly sync: boolean;
 }
 
+/** A stack takes long to format, so only this many readers of an engine remember where they were opened. */
+const STACKS_MAX = 50;
+
 /** An engine that records its writes and can fail them. */
 export class RecordedEngine implements Engine {
   readonly writes: RecordedWrite[] = [];
@@ -22,6 +25,7 @@ export class RecordedEngine implements Engine {
   onFailed: (write: RecordedWrite, error: Error) => void = () => undefined;
   /** The open readers, each with the stack that opened it. */
   private readonly readers = new Map<EngineSnapshot, readonly PrintedFrame[]>();
+  private opened = 0;
   private failing: { readonly error: Error; readonly which: (write: RecordedWrite) => boolean } | undefined;
   private restricted: Engine | undefined;
 
@@ -50,7 +54,7 @@ export class RecordedEngine implements Engine {
 
   snapshot(): EngineSnapshot {
     const reader = this.engine.snapshot();
-    this.readers.set(reader, currentStack());
+    this.readers.set(reader, ++this.opened <= STACKS_MAX ? currentStack() : []);
     const close = (): void => {
       this.readers.delete(reader);
       reader.close();
@@ -67,7 +71,10 @@ export class RecordedEngine implements Engine {
   /** Describes the open readers and the call sites that opened them. */
   describeOpenReaders(): string {
     const callers = new Set([...this.readers.values()].map((stack) => callerOfInterface(stack)));
-    return `${this.readers.size}, opened by ${[...callers].join(' and ')}`;
+    callers.delete('');
+    return callers.size === 0
+      ? `${this.readers.size}`
+      : `${this.readers.size}, opened by ${[...callers].join(' and ')}`;
   }
 
   /** The diagnosis of a failure about the open readers. */
