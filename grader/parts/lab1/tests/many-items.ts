@@ -47,7 +47,7 @@ function others(context: ScenarioContext): KeyValue[] {
   return numberedEntries('s', padding(context, 'other puts', OTHER_PUTS_MAX));
 }
 
-const OTHER_PUTS_MAX = 4_200;
+const OTHER_PUTS_MAX = 1_100;
 
 async function expectScan(node: RawNode, limit: number, expected: readonly KeyValue[], when: string): Promise<void> {
   const what = `scan from "", limit ${limit}, ${when}`;

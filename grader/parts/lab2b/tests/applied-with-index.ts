@@ -22,9 +22,8 @@ import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { applyAdminEntries } from './admin-entries';
 import { appliesExtremeKeys, decidesDistantNumbers } from './extreme-values';
-import { appliesLargeValue, appliesPaddedCommand, validatesLongCommand } from './long-commands';
+import { appliesLargeValue, appliesPaddedCommand } from './long-commands';
 import { followerAppliesLongReady, leaderAppliesLongReady } from './long-readies';
-import { failsInLongRound, replacesLongLog, sendsManyMessages, waitsForManyRounds } from './long-waits';
 import {
   afterWriteInOrder,
   afterWriteOnFollower,
@@ -76,16 +75,8 @@ export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
     testCase('Extreme keys are applied, and too long ones refused', appliesExtremeKeys, { onlyWith: EXTREME_KEYS }),
     testCase('A follower applies a long ready by the same rules as a short one', followerAppliesLongReady, PADDED),
     testCase('A command of up to 16 MiB is proposed and applied like any other', appliesLargeValue, PADDED),
-    testCase('One entry replaces a long log, and decides all of its proposals', replacesLongLog, PADDED),
     testCase('A leader answers the commands of a long ready in order', leaderAppliesLongReady, PADDED),
-    testCase('Every request of a long command is validated', validatesLongCommand, PADDED),
     testCase('The requests of a long command take effect in order', appliesPaddedCommand, PADDED),
-    testCase('A round sends all of its messages in order, after its write', sendsManyMessages, PADDED),
-    testCase('A proposal keeps waiting, however many rounds pass', waitsForManyRounds, PADDED),
-    testCase('The failed write of a long ready is not repeated', failsInLongRound, {
-      ...PADDED,
-      each: ['persists', 'applies'] as const,
-    }),
   ],
 });
 

@@ -13,12 +13,14 @@ import {
   readRequest,
   writeRequest,
 } from '#grader/parts/scenarios/store/commands';
+import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import type { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
 import { type ScriptedStore, onNewStore, sharedStore } from '#grader/parts/scenarios/store/scripted-store';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 
 import { answerLikeTheModel } from './random-proposals';
+import { waitsForManyRounds } from './long-waits';
 
 export const deposedLeader = gradedTest('lab2b', 'deposed-leader-waits', {
   ...SCRIPTED_DEFAULTS,
@@ -26,7 +28,7 @@ export const deposedLeader = gradedTest('lab2b', 'deposed-leader-waits', {
     'When a leader steps down, each of its proposals keeps waiting until an applied entry decides ' +
     "the proposal's outcome",
   points: 1,
-  settings: [CLUSTER_INPUTS],
+  settings: [CLUSTER_INPUTS, READY_PADDING],
   references: paper('sections 5.3 and 5.4.2, figure 8'),
   docsAnchor: 'callbacks',
   casesAreParts: false,
@@ -42,6 +44,7 @@ export const deposedLeader = gradedTest('lab2b', 'deposed-leader-waits', {
       testCase('An admin command decides proposals like any other entry', onNewStore(decidedByAdminCommands), {
         onlyWith: CLUSTER_INPUTS,
       }),
+      testCase('A proposal keeps waiting, however many rounds pass', waitsForManyRounds, { onlyWith: READY_PADDING }),
     ];
   },
 });

@@ -7,6 +7,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { TypeKVError } from '#kit/errors';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { type Message, MessageType } from '#kit/wire/raft';
+import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { putOperation, writeRequest } from '#grader/parts/scenarios/store/commands';
 import { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
 import { type RecordedWrite, changesData } from '#grader/parts/scenarios/store/recorded-engine';
@@ -14,6 +15,7 @@ import { ScriptedStore } from '#grader/parts/scenarios/store/scripted-store';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 
 import { largeValue } from './field-case';
+import { failsInLongRound } from './long-waits';
 
 const PROPERTY = 'number of writes';
 
@@ -22,7 +24,7 @@ export const failedWrite = gradedTest('lab2b', 'no-needless-write', {
   title:
     'A failed disk write is not repeated. If a round has nothing to persist, the round does not write a synced batch',
   points: 1,
-  settings: [ALL_FIELDS],
+  settings: [ALL_FIELDS, READY_PADDING],
   references: paper('figure 2'),
   docsAnchor: 'durability',
   casesAreParts: false,
@@ -37,6 +39,10 @@ export const failedWrite = gradedTest('lab2b', 'no-needless-write', {
     testCase('After a failed write of 1 MiB, a round does not write, answer or advance', failsOnce, {
       each: [{ what: 'the write that applies 1 MiB', which: changesData, isLarge: true }],
       onlyWith: ALL_FIELDS,
+    }),
+    testCase('The failed write of a long ready is not repeated', failsInLongRound, {
+      each: ['persists', 'applies'] as const,
+      onlyWith: READY_PADDING,
     }),
   ],
 });

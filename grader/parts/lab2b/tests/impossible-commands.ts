@@ -5,7 +5,7 @@ import { check, checkRefused } from '#harness/scenario/check';
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { MAX_KEY_BYTES } from '#kit/limits';
-import { quantity } from '#kit/quantity';
+import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { deleteOperation, putOperation, writeRequest } from '#grader/parts/scenarios/store/commands';
 import { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
@@ -14,6 +14,7 @@ import { startCluster } from '#grader/parts/scenarios/store/simulate-cluster';
 import { STORE_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 
 import { LeaderClient } from './leader-client';
+import { validatesLongCommand } from './long-commands';
 
 const PROPERTY = 'impossible commands';
 const TOO_LONG = 'k'.repeat(MAX_KEY_BYTES + 1);
@@ -22,6 +23,7 @@ export const impossibleCommands = gradedTest('lab2b', 'impossible-commands', {
   ...STORE_DEFAULTS,
   title: 'If a column family is invalid or a key is too large, the command fails and never enters the log',
   points: 1,
+  settings: [READY_PADDING],
   references: '',
   docsAnchor: 'command-validation',
   casesAreParts: false,
@@ -31,7 +33,7 @@ export const impossibleCommands = gradedTest('lab2b', 'impossible-commands', {
       testCase('A running group refuses invalid commands, and still serves requests', sendToGroup),
       testCase('A command with an unknown column family throws, and is not proposed', onStore(refusesFamilies)),
       testCase('A command with a key that is too large throws, and is not proposed', onStore(refusesLongKeys)),
-      testCase('Even the last operation of a long command is validated', onStore(refusesLastOfMany)),
+      testCase('Every request of a long command is validated', validatesLongCommand),
       testCase('The longest key, the empty key and a long value are accepted', onStore(acceptsLongest)),
     ];
   },
@@ -59,18 +61,9 @@ async function refusesLongKeys(store: ScriptedStore): Promise<void> {
   await refuse(store, 'KeyTooLarge', `a command whose last key has ${TOO_LONG.length} bytes`, VALID, last);
 }
 
-async function refusesLastOfMany(store: ScriptedStore): Promise<void> {
-  const valid = store.inputs.first('operations', MANY);
-  const what = `a command with ${quantity(valid.length, 'valid put')} and a put to the family "raft"`;
-  await refuse(store, 'UnknownColumnFamily', what, ...valid, putOperation('k', 'v', 'raft'));
-}
-
 async function acceptsLongest(store: ScriptedStore): Promise<void> {
   for (const operation of LONGEST) await accept(store, operation);
 }
-
-/** Enough operations to expose a solution that validates only the first ones of a command. */
-const MANY = Array.from({ length: 1_100 }, () => putOperation('moon', 'Io'));
 
 async function refuse(store: ScriptedStore, code: string, what: string, ...batch: WriteOperation[]): Promise<void> {
   const peer = new FakePeer(1);

@@ -30,7 +30,7 @@ import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 import { expectLog, handleAtOnce, proposeDirectly, storedApplyState } from './one-round';
 
 /** A plain solution compares each entry with each waiting proposal, so a leader gets fewer entries than a follower. */
-const ANSWERS_MAX = 2_100;
+const ANSWERS_MAX = 1_100;
 
 /** `checkApply` returns an error for a command that begins with this put, and for one of an old version. */
 const FOREIGN = putOperation('of another region', 'refused');

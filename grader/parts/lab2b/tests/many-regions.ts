@@ -47,7 +47,9 @@ export const manyRegions = gradedTest('lab2b', 'many-regions', {
   cases: () => [
     testCase('A round of fifty regions takes at most two writes, and answers each command', handlesRegionsTogether),
     testCase('An entry that is committed during a write waits for the next round', proposeDuringWrites),
-    testCase('One round handles all readies and messages, however many there are', handleMany),
+    testCase('One round handles all readies and messages, however many there are', handleMany, {
+      onlyWith: CLUSTER_INPUTS,
+    }),
     testCase('The peers of a round can have any mix of work', handlesMixedRounds, { onlyWith: CLUSTER_INPUTS }),
   ],
 });

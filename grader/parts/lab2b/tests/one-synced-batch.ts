@@ -9,6 +9,7 @@ import { describeMessage, makeEntry, makeMessage } from '#kit/raft/message';
 import { unknownRegion } from '#kit/store/region';
 import { type Message, MessageType } from '#kit/wire/raft';
 import { quantity } from '#kit/quantity';
+import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { encodeWriteCommand, putOperation, writeRequest } from '#grader/parts/scenarios/store/commands';
 import type { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
@@ -19,6 +20,7 @@ import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults'
 
 import { failsToPersistLargeEntry, sendsEveryField, sendsNearDuplicates } from './ready-fields';
 import { FIELD_SETTINGS } from './settings';
+import { sendsManyMessages } from './long-waits';
 
 const PROPERTY = 'durable before sent';
 const REGIONS = 10;
@@ -29,7 +31,7 @@ export const oneSyncedBatch = gradedTest('lab2b', 'one-synced-batch', {
     'All peers use one synced batch. Messages wait until that batch is durable. If the write fails, ' +
     'no message is sent',
   points: 1,
-  settings: [...FIELD_SETTINGS, CLUSTER_INPUTS],
+  settings: [...FIELD_SETTINGS, CLUSTER_INPUTS, READY_PADDING],
   references: paper('figure 2'),
   docsAnchor: 'group-commit',
   cases: () => [
@@ -49,6 +51,9 @@ export const oneSyncedBatch = gradedTest('lab2b', 'one-synced-batch', {
     }),
     testCase('A term, a vote, an entry or a snapshot needs a sync even if it comes alone', syncsEachChange, {
       onlyWith: CLUSTER_INPUTS,
+    }),
+    testCase('A round sends any number of messages in order, after its write', sendsManyMessages, {
+      onlyWith: READY_PADDING,
     }),
   ],
 });

@@ -8,6 +8,7 @@ import { makeEntry } from '#kit/raft/message';
 import { adminCommand, encodeCommand } from '#kit/store/command';
 import type { RegionError } from '#kit/wire/error';
 import type { Entry } from '#kit/wire/raft';
+import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { COMPACT, header, putOperation, readRequest, writeRequest } from '#grader/parts/scenarios/store/commands';
 import { ONE_ANSWER, type FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
@@ -17,6 +18,7 @@ import { STORE_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { LeaderClient } from './leader-client';
+import { replacesLongLog } from './long-waits';
 
 export const overwrittenProposal = gradedTest('lab2b', 'overwritten-proposal', {
   ...STORE_DEFAULTS,
@@ -24,6 +26,7 @@ export const overwrittenProposal = gradedTest('lab2b', 'overwritten-proposal', {
     "If a new leader overwrites a command's entry, the answer is StaleCommand. If the entry is " +
     'kept, the command succeeds',
   points: 1,
+  settings: [READY_PADDING],
   references: paper('section 5.3'),
   docsAnchor: 'callbacks',
   casesAreParts: false,
@@ -33,14 +36,11 @@ export const overwrittenProposal = gradedTest('lab2b', 'overwritten-proposal', {
       testCase('A partitioned leader answers StaleCommand once it learns that its put is lost', onPartitionedStores),
       testCase('Overwritten commands are stale, and the kept ones succeed', onStore(overwrittenByAnotherLeader)),
       testCase('A re-elected leader tells its old and new proposals apart by term', onStore(overwrittenBeforeNextTerm)),
-      testCase('All lost commands are answered, however many there are', onStore(manyOverwritten)),
+      testCase('All lost commands are answered, however many there are', replacesLongLog),
       testCase('A command for an earlier term is stale, and is not proposed', onStore(refusesEarlierTerm)),
     ];
   },
 });
-
-/** Enough commands to exceed any limit that a solution is likely to have for the answers of one round. */
-const MANY = 1_100;
 
 /**
  * Runs the scenario on real stores: the leader and a waiting client are partitioned away, and the other stores elect a
@@ -151,16 +151,6 @@ async function overwrittenBeforeNextTerm(store: ScriptedStore): Promise<void> {
     proposal.expectStale(`the log is now ${peer.raft.entries.map(({ index, term }) => `${index}@${term}`).join(' ')}`);
   for (const proposal of later) proposal.expectDone('its entry of term 3 is committed and applied');
   stayed.expectDone('it was answered already');
-}
-
-/** One entry of another leader replaces the whole log. */
-async function manyOverwritten(store: ScriptedStore): Promise<void> {
-  const peer = new FakePeer(4);
-  const lost = Array.from({ length: store.inputs.size('commands', MANY) }, () => proposeAt(store, peer));
-  peer.raft.follow(peer.on(2), 2, [otherEntry(2, 1)]);
-  peer.raft.commit();
-  await store.handle(peer);
-  for (const proposal of lost) proposal.expectStale('the log is now 1@2');
 }
 
 /** A command with an earlier term was meant for the leader of that term, and must be rejected. */

@@ -26,7 +26,6 @@ import { alwaysUnsafe } from '#harness/verdict/cause';
 import { installsExtremeKeys, installsNearDuplicates, replacesLaterTerm } from './extreme-peers';
 import { installsHugeRegion } from './huge-region';
 import { engineWith, loadPeer } from './load-peer';
-import { installsOverLongLog } from './long-logs';
 import { checkData } from './peer-records';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 import { diskBefore, restoreRaft } from './snapshots-to-install';
@@ -57,9 +56,6 @@ export const installBytes = gradedTest('lab2c', 'install-any-bytes', {
       testCase('If a read fails, installSnapshot closes its reader and throws the error', () => closesReader(code)),
       testCase('installSnapshot closes its reader if the data is incomplete', () => closesReaderOfBadData(code)),
       testCase('Keys and bounds can have extreme values', () => installsExtremeKeys(code), { onlyWith: EXTREME_KEYS }),
-      testCase('A large snapshot replaces many keys and a long log', () => installsOverLongLog(context, code.fresh()), {
-        onlyWith: LOG_PADDING,
-      }),
       testCase('A value that hardly differs is replaced', () => installsNearDuplicates(code), {
         onlyWith: EXTREME_KEYS,
       }),

@@ -8,6 +8,7 @@ import { describePeer } from '#harness/scenario/store/describe-peer';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import type { EngineSnapshot, WriteOperation } from '#kit/engine';
 import { bytesOf, printBytes } from '#kit/bytes';
+import { LOG_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import type { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
 import { readEngine } from '#grader/parts/scenarios/store/read-disk';
 import { addsToBatch } from '#harness/trace/record-facts';
@@ -18,18 +19,13 @@ import { PEER_SETTINGS, installsDrawnSnapshot } from './drawn-peer';
 import { installsOnNewPeer } from './extreme-peers';
 import { checkData, checkInstalled, checkRecords, readRecords } from './peer-records';
 import { engineWith, loadPeer } from './load-peer';
-import {
-  SNAPSHOTS,
-  SNAPSHOT_AFTER_LONG_LOG,
-  diskBefore,
-  diskWithLongLog,
-  readyWithSnapshot,
-} from './snapshots-to-install';
+import { SNAPSHOTS, diskBefore, readyWithSnapshot } from './snapshots-to-install';
 import { PendingProposals } from './pending-proposals';
 import { installsRepeatedly } from './repeated-snapshots';
 import type { SnapshotFields } from './compacted-log';
 import { NEW_DATA, NEW_REGION, installedData } from './store-disk';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
+import { installsOverLongLog } from './long-logs';
 
 const PROPERTY = 'installing a snapshot';
 
@@ -37,7 +33,7 @@ export const installReplaces = gradedTest('lab2c', 'install-replaces', {
   ...SNAPSHOT_DEFAULTS,
   title: 'Installing a snapshot replaces the log and all data of its region. Other regions do not change',
   points: 1,
-  settings: [...PEER_SETTINGS, CLUSTER_INPUTS],
+  settings: [...PEER_SETTINGS, CLUSTER_INPUTS, LOG_PADDING],
   docsAnchor: 'installing',
   casesAreParts: false,
   async cases(context) {
@@ -49,9 +45,7 @@ export const installReplaces = gradedTest('lab2c', 'install-replaces', {
         { each: SNAPSHOTS },
       ),
       testCase('A snapshot without data leaves its region empty', () => replaces(code.fresh(), SNAPSHOTS[0]!, [])),
-      testCase('A snapshot replaces a log of more than a thousand entries', () =>
-        replaces(code.fresh(), SNAPSHOT_AFTER_LONG_LOG, NEW_DATA, diskWithLongLog()),
-      ),
+      testCase('A snapshot replaces any number of entries and keys', () => installsOverLongLog(context, code.fresh())),
       testCase('Installing works for any ids, terms and keys', () => installsDrawnSnapshot(context, code.fresh()), {
         onlyWith: ALL_FIELDS,
       }),
@@ -72,13 +66,8 @@ export const installReplaces = gradedTest('lab2c', 'install-replaces', {
  * A store has region 1 and its neighbour, region 2 (see store-disk.ts). The peer of region 1 has pending proposals, and
  * installs a snapshot with this `content`.
  */
-async function replaces(
-  code: ScriptedCode,
-  fields: SnapshotFields,
-  content: typeof NEW_DATA,
-  disk = diskBefore(),
-): Promise<void> {
-  const engine = await engineWith(disk);
+async function replaces(code: ScriptedCode, fields: SnapshotFields, content: typeof NEW_DATA): Promise<void> {
+  const engine = await engineWith(diskBefore());
   const before = await readEngine(engine);
   const peer = await loadPeer(code, engine.view());
   const notes = code.subject('peer on store 1');

@@ -7,7 +7,7 @@ import { repeated, storageWith } from '#grader/parts/scenarios/raft/fake-message
 import { type ScriptedCode, loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { checkSameData } from '#grader/parts/scenarios/store/check-data';
 import { MIB, largeEntry, numberedEntries, putsOf } from '#grader/parts/scenarios/store/extreme-data';
-import { RETRIES_MAX } from '#grader/parts/scenarios/store/padded-writes';
+import { LOG_PADDING, RETRIES_MAX, hasLargest } from '#grader/parts/scenarios/store/padded-writes';
 import { readEngine } from '#grader/parts/scenarios/store/read-disk';
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -74,9 +74,10 @@ const KEYS_MAX = 3_300;
 export async function installsOverLongLog(context: ScenarioContext, code: ScriptedCode): Promise<void> {
   const count = padding(context, 'other entries and proposals');
   const keys = keysWithPrefixes(padding(context, 'other keys', KEYS_MAX));
-  const old = [largeEntry('f', 4 * MIB + 1), ...keys.filter((_, i) => i % 3 !== 0)];
+  const largeBytes = hasLargest(context, LOG_PADDING) ? 4 * MIB : 0;
+  const old = [largeEntry('f', largeBytes + 1), ...keys.filter((_, i) => i % 3 !== 0)];
   const kept = keys.filter((_, i) => i % 3 !== 1).map(({ key, value }, i) => ({ key, value: i % 4 < 2 ? value : key }));
-  const entries = withLocks(NEW_DATA, [largeEntry('f', 4 * MIB + 2), ...kept]);
+  const entries = withLocks(NEW_DATA, [largeEntry('f', largeBytes + 2), ...kept]);
   const terms = repeated(1, count + 8);
   const applyState = { appliedIndex: 2, truncatedIndex: 1, truncatedTerm: 1 };
   const engine = await engineWith([...storeDisk({ terms, applyState, commit: 2 }), ...putsOf('lock', old)]);
@@ -87,7 +88,7 @@ export async function installsOverLongLog(context: ScenarioContext, code: Script
   const [batch, writes] = [[] as WriteOperation[], engine.writes.length];
   await peer.installSnapshot(restoreRaft(peer, snapshot, NEW_REGION, snapshotBytes(entries)), batch);
 
-  const what = `A snapshot with ${entries.length} keys and 4 MiB replaced as much data, and ${count + 7} entries`;
+  const what = `A snapshot with ${entries.length} keys replaced as many keys, and ${count + 7} entries`;
   const property = 'installing a snapshot';
   checkEqual(engine.writes.length - writes, 0, property, `${what}. Expected as the number of its own writes`);
   checkEqual(engine.openReaders, 0, property, `${what}. Expected as the number of open readers`);

@@ -5,7 +5,6 @@ import type { WriteOperation } from '#kit/engine';
 import type { Ready } from '#kit/raft/ready';
 import type { Region } from '#kit/wire/meta';
 import type { Snapshot } from '#kit/wire/raft';
-import { repeated } from '#grader/parts/scenarios/raft/fake-messages';
 
 import { NEW_DATA, NEW_REGION, snapshotBytes, storeDisk } from './store-disk';
 import { type SnapshotFields, snapshotAt, snapshotMessage } from './compacted-log';
@@ -20,19 +19,6 @@ const OLD_LOG = {
 export function diskBefore(): WriteOperation[] {
   return storeDisk(OLD_LOG);
 }
-
-/** A disk whose log has entries 1,301 to 2,500: enough to exceed a solution's likely limit for deletions. */
-export function diskWithLongLog(): WriteOperation[] {
-  const terms = [...repeated(2, 2_499), 3];
-  return storeDisk({
-    terms,
-    applyState: { appliedIndex: 1_310, truncatedIndex: 1_300, truncatedTerm: 2 },
-    commit: 1_310,
-  });
-}
-
-/** A snapshot whose index is beyond the end of the long log. */
-export const SNAPSHOT_AFTER_LONG_LOG: SnapshotFields = { index: 2_600, term: 4 };
 
 /** The first snapshot lies beyond the end of the log. The second replaces the end of the log. */
 export const SNAPSHOTS: readonly SnapshotFields[] = [
