@@ -62,6 +62,9 @@ async function expectScan(node: RawNode, limit: number, expected: readonly KeyVa
  */
 const KEYS_IF_WALKING = 20;
 
+/** No setting limits a batch. At this size, a solution that compares all pairs of changes still needs only seconds. */
+const BATCH_MAX = 11_000;
+
 /** One connection can have 4,096 unanswered requests. */
 const REQUESTS_MAX = 4_200;
 
@@ -69,12 +72,13 @@ export async function handlesManyItems(context: ScenarioContext): Promise<void> 
   const meter = new DiskMeter(context.simulation);
   const engine = new RecordedEngine(meter.watch(new MemEngine()));
   const node = await start(context, engine.view());
-  const small = numberedEntries('f', padding(context, 'other puts'));
+  const small = numberedEntries('f', padding(context, 'other puts', BATCH_MAX));
   const large = largeEntry('large', hasLargest(context, PADDING) ? MAX_BATCH_BYTES + 1 : 1);
   const batch = inAllPlaces((place) => rewrites(place).flat(), putsOf('default', [large, ...small]));
   await node.storage.write(rewrittenData());
-  await refusesWholeBatch(node, batch);
+  await refusesWholeBatch(context, node, batch);
   await writesAtOnce(node, engine, batch);
+  context.simulation.reportProgress();
   const rewritten = entriesAfter([...rewrittenData(), ...PLACES.flatMap(rewrites).flat()]);
   await scansOneMoment(
     node,
@@ -83,6 +87,7 @@ export async function handlesManyItems(context: ScenarioContext): Promise<void> 
   const isWalking = await walksOverKeys(node, meter, small);
   await node.storage.write(putsOf('default', [large, ...small, ...rewritten]).map(deleteOf));
   await expectScan(node, 1, [], 'after a batch that deletes all keys');
+  context.simulation.reportProgress();
   await answersMany(context, padding(context, 'other requests', isWalking ? KEYS_IF_WALKING : REQUESTS_MAX));
 }
 
@@ -99,7 +104,11 @@ async function walksOverKeys(node: RawNode, meter: DiskMeter, stored: readonly K
 }
 
 /** One invalid operation, at any place in the batch, keeps all others from taking effect. */
-async function refusesWholeBatch(node: RawNode, batch: readonly WriteOperation[]): Promise<void> {
+async function refusesWholeBatch(
+  context: ScenarioContext,
+  node: RawNode,
+  batch: readonly WriteOperation[],
+): Promise<void> {
   const tooLarge = put('default', new Uint8Array(MAX_KEY_BYTES + 1));
   for (const [code, name, invalid, place] of [
     ['KeyTooLarge', 'a put of a key that is too large', tooLarge, 'before'],
@@ -109,6 +118,7 @@ async function refusesWholeBatch(node: RawNode, batch: readonly WriteOperation[]
     const what = `a batch with ${name}, and ${batch.length} valid changes ${place} it`;
     await checkRejected(code, what, () => node.storage.write(among([invalid], batch, place)));
     await expectScan(node, 2 ** 32 - 1, entriesAfter(rewrittenData()), `after ${what}`);
+    context.simulation.reportProgress();
   }
 }
 

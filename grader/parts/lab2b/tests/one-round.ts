@@ -21,6 +21,7 @@ export function proposeDirectly(
   command: RaftCmdRequest,
   callback: FakeCallback,
 ): void {
+  store.reportProgress();
   store.codeFor(peer).load('#labs/lab2b/propose').proposeCommand(peer.view, command, callback.view());
 }
 

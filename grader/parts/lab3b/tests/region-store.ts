@@ -100,6 +100,7 @@ export class RegionStore {
    * the sender, so the call must not change it.
    */
   checkEpoch(region: Region, command: RaftCmdRequest): RegionError | undefined {
+    this.scripted.reportProgress();
     const error = this.callCheckEpoch(region, frozen(copyRegion(region)), frozen(command));
     this.checkLastError('checkEpoch');
     if (error !== undefined) this.checkLastError = share({ 'an earlier error': error });
@@ -149,6 +150,7 @@ export class RegionStore {
     callback: FakeCallback,
   ): FakeCallback {
     const { notes } = this.scripted;
+    this.scripted.reportProgress();
     notes.proposes(peer, command, callback, name);
     const code = this.scripted.codeFor(peer);
     const functions: Readonly<Record<typeof name, () => Propose>> = {

@@ -34,6 +34,7 @@ export class BalanceDecisions {
 
   /** Like `decide`, but only freezes the input. A copy of the keys of thousands of regions would take too long. */
   decideLarge(input: BalanceInput): RegionMove | undefined {
+    this.notes.simulation.reportProgress();
     this.code = this.code.fresh();
     return this.call(frozen(input), () => `${input.stores.length} stores and ${input.regions.length} regions`);
   }

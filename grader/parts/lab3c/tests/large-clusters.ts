@@ -130,6 +130,7 @@ export async function heartbeatsAmongRegions(context: ScenarioContext): Promise<
   const cluster = await ReportedCluster.start(context);
   cluster.preload(Array.from({ length: count }, (_, i) => sampleInfo(at(i))));
   const expect = (isAccepted: boolean, property: Property, options: SampleOptions, why: string): void => {
+    context.simulation.reportProgress();
     const info = sampleInfo(options);
     const what = `The scheduler knows ${count} regions, and a heartbeat of region ${info.region.id} ${why}`;
     const outcome = (accepted: boolean): string => (accepted ? 'accepted' : 'refused');

@@ -74,6 +74,11 @@ export class ScriptedStore {
     return this.code;
   }
 
+  /** Call it between long calls of the solution. The watchdog would add up their times, since they cause no events. */
+  reportProgress(): void {
+    this.simulation.reportProgress();
+  }
+
   /**
    * @param what names the command in messages
    * @param property the property that a wrong answer violates
