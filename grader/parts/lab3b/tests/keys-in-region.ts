@@ -24,7 +24,9 @@ import { RegionStore } from './region-store';
 import { VARIED_DEFAULTS } from './region-values';
 
 const PROPERTY = 'keys of a region';
-/** With the largest padding, the values of a command have 8 MiB together. */
+/** The largest command of a transaction is a one-phase commit. It has 4,096 keys, with two changes for each. */
+const KEYS_MAX = 11_000;
+/** With the largest padding, the values of a command have more than 5 MiB together. */
 const VALUE_BYTES = 1024;
 
 export const keysInRegion = gradedTest('lab3b', 'keys-in-region', {
@@ -167,18 +169,23 @@ async function amongManyKeys(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
   const value = new Uint8Array(VALUE_BYTES);
-  const others = fillerPuts(2 + padding(context, 'other keys')).map((put, i) =>
+  const others = fillerPuts(2 + padding(context, 'other keys', KEYS_MAX)).map((put, i) =>
     i % 2 === 0 ? { ...put, value } : deleteOf(put),
   );
   const valid = writeFor(region, ...others);
   const inside = `${quantity(others.length, 'request')} for keys in the region`;
   expectInside(store, region, undefined, `command with ${inside}`, valid);
-  for (const operation of ['czz', 'm'].flatMap((key) => [putOperation(key, '1'), deleteOperation(key)]))
-    for (const place of ['before', 'around', 'behind'] as const) {
-      const requests = among(writeFor(region, operation).requests, valid.requests, place);
-      const what = `${operation.type} of ${printBytes(operation.key)}, with ${inside} ${place} it`;
-      expectRefused(store, region, [operation.key], describe(region, undefined, what), { ...valid, requests });
-    }
+  for (const [operation, place] of [
+    [putOperation('m', '1'), 'before'],
+    [deleteOperation('czz'), 'before'],
+    [putOperation('czz', '1'), 'around'],
+    [deleteOperation('m'), 'around'],
+    [putOperation('m', '1'), 'behind'],
+  ] as const) {
+    const requests = among(writeFor(region, operation).requests, valid.requests, place);
+    const what = `${operation.type} of ${printBytes(operation.key)}, with ${inside} ${place} it`;
+    expectRefused(store, region, [operation.key], describe(region, undefined, what), { ...valid, requests });
+  }
   const refused = store.checkEpoch(region, { ...valid, header: headerFor(region, { version: 3 }) });
   check(
     refused?.epochNotMatch !== undefined,

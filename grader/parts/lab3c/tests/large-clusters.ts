@@ -49,12 +49,16 @@ export async function oneMoveAmongMany(context: ScenarioContext): Promise<void> 
 /** Store 1 is the fullest store that is up, and store 5 the emptiest. */
 const STORES = storesOf([100, 60, 55, 10, 5, 200, 0], [6, 7]);
 
-/** The role of a region's peer on store 1. */
-const ROLES = {
-  'pending peer': { stores: [2, 1, 3], pending: [1] },
-  follower: { stores: [2, 1, 3] },
-  leader: { stores: [1, 2, 3] },
-} as const;
+// Regions, named after the role of their peer on store 1.
+const PENDING = { stores: [2, 1, 3], pending: [1] };
+const FOLLOWER = { stores: [2, 1, 3] };
+const LEADER = { stores: [1, 2, 3] };
+
+/**
+ * Regions of the default size then have 500 GiB. With more, a solution that copies a list for each region would need
+ * longer for one call than the grader allows.
+ */
+const BALANCED_REGIONS_MAX = 5_500;
 
 /** A short cut would move one of these regions. The first lacks a peer, and the second has none on store 1. */
 const TEMPTING = [
@@ -64,7 +68,7 @@ const TEMPTING = [
 
 /** One region has the only right move. It is the last one in the input, unless a step says otherwise. */
 export async function bestMoveAmongRegions(context: ScenarioContext): Promise<void> {
-  const count = padding(context, 'other regions') + 1 + TEMPTING.length;
+  const count = padding(context, 'other regions', BALANCED_REGIONS_MAX) + 1 + TEMPTING.length;
   const decisions = await BalanceDecisions.start(context);
   const infoAt = (i: number, options: SampleOptions): RegionInfo =>
     frozen(sampleInfo({ ...options, id: i + 1, range: rangeAt(i, count) }));
@@ -86,20 +90,19 @@ export async function bestMoveAmongRegions(context: ScenarioContext): Promise<vo
     });
   };
 
-  const roles = Object.values(ROLES);
-  const tooLarge = Array.from({ length: count }, (_, i) => infoAt(i, { ...roles[i % roles.length], size: 60 }));
-  for (const [name, role] of Object.entries(ROLES))
-    expect(tooLarge, `Only one of its regions can move, in which it has the ${name}`, role, [1, 5]);
-  expect(tooLarge, 'Only one of its regions can move, which has a peer on store 5', { stores: [1, 5, 2] }, [1, 4], 0);
+  const tooLarge = (role: SampleOptions): RegionInfo[] =>
+    Array.from({ length: count }, (_, i) => infoAt(i, { ...role, size: 60 }));
+  const [pending, followers, leaders] = [tooLarge(PENDING), tooLarge(FOLLOWER), tooLarge(LEADER)];
+  expect(pending, 'All its peers are pending, and only one can move', PENDING, [1, 5]);
+  expect(followers, 'All its peers are followers, and only one can move', FOLLOWER, [1, 5]);
+  expect(leaders, 'All its peers are leaders, and only one can move', LEADER, [1, 5]);
+  expect(pending, 'Only one of its regions can move, which has a peer on store 5', { stores: [1, 5, 2] }, [1, 4], 0);
   const elsewhere = { stores: [3, 2, 6], pending: [2] };
-  expect(tooLarge, 'None of its regions can move, but a pending peer on store 2 can', elsewhere, [2, 5]);
-  const withSmall = (isSmall: (info: RegionInfo) => boolean): RegionInfo[] =>
-    tooLarge.map((info) => (isSmall(info) ? { ...info, approximateSize: 1 } : info));
-  const notPending = withSmall(({ pendingPeers }) => pendingPeers.length === 0);
+  expect(followers, 'None of its regions can move, but a pending peer on store 2 can', elsewhere, [2, 5]);
+  const small = (infos: RegionInfo[]): RegionInfo[] => infos.map((info) => ({ ...info, approximateSize: 1 }));
   for (const at of [count >> 1, count - 1])
-    expect(notPending, 'Its followers and leaders can move, and one pending peer', ROLES['pending peer'], [1, 5], at);
-  const led = withSmall(({ leader }) => leader.storeId === 1);
-  expect(led, 'Its leaders can move, and one follower', ROLES.follower, [1, 5]);
+    expect(small(followers), 'All its peers can move, and only one is pending', PENDING, [1, 5], at);
+  expect(small(leaders), 'All its peers can move, and only one is no leader', FOLLOWER, [1, 5]);
 }
 
 /** For a long time no move is possible. Then one is, but the scheduler fails to carry it out again and again. */
