@@ -30,7 +30,7 @@ import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 import { expectLog, handleAtOnce, proposeDirectly, storedApplyState } from './one-round';
 
 /** A plain solution compares each entry with each waiting proposal, so a leader gets fewer entries than a follower. */
-const ANSWERS_MAX = 1_100;
+const PUTS_MAX = 550;
 
 /** `checkApply` returns an error for a command that begins with this put, and for one of an old version. */
 const FOREIGN = putOperation('of another region', 'refused');
@@ -66,12 +66,12 @@ export async function followerAppliesLongReady(context: ScenarioContext): Promis
   await round.commitAndApply(`A follower had a snapshot and ${entries.length} committed entries in one ready`);
 }
 
-/** A client waits for each command. Every second plain command is a read. */
+/** A client waits for each command. A read may share the entry before it, so it follows only writes that succeed. */
 export async function leaderAppliesLongReady(context: ScenarioContext): Promise<void> {
-  const fillers = fillerPuts(padding(context, 'other commands', ANSWERS_MAX)).map((put, i): Step =>
-    i % 2 === 1 ? { kind: 'read' } : { kind: 'write', batch: [put] },
-  );
-  const round = await LongRound.start(context, inAllPlaces(hardSteps, fillers), 0);
+  const puts = fillerPuts(padding(context, 'other puts and reads', PUTS_MAX));
+  const fillers = puts.map((put): Step[] => [{ kind: 'write', batch: [put] }, { kind: 'read' }]);
+  const steps = inAllPlaces((place) => hardSteps(place).map((step) => [step]), fillers).flat();
+  const round = await LongRound.start(context, steps, 0);
   round.proposeAll();
   await round.commitAndApply(`A leader had ${round.peer.raft.entries.length} committed entries in one ready`);
   round.expectAnswers();

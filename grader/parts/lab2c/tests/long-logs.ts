@@ -100,12 +100,16 @@ export async function installsOverLongLog(context: ScenarioContext, code: Script
   proposals.expectAnswers(what);
 }
 
-/** Every second key is a prefix of the next one. Code that deletes in pages must not skip the longer key. */
+/** Most keys are a prefix of the next one. Code that deletes in pages must not skip the longer keys. */
 function keysWithPrefixes(count: number): KeyValue[] {
-  return numberedEntries('f', count).map((entry, i, all) =>
-    i % 2 === 1 ? { ...entry, key: concatBytes(all[i - 1]!.key, Uint8Array.of(0)) } : entry,
-  );
+  const chainOf = ({ key, value }: KeyValue): KeyValue[] =>
+    Array.from({ length: CHAIN_LENGTH }, (_, zeros) => ({ key: concatBytes(key, new Uint8Array(zeros)), value }));
+  return numberedEntries('f', Math.ceil(count / CHAIN_LENGTH))
+    .flatMap(chainOf)
+    .slice(0, count);
 }
+
+const CHAIN_LENGTH = 50;
 
 /** @returns the entries in the order of a snapshot: by family, then by key */
 function withLocks(entries: readonly SnapshotEntry[], locks: readonly KeyValue[]): SnapshotEntry[] {
