@@ -4,10 +4,11 @@
  */
 import { APPLIED_STATE, expectNoReaders } from '#grader/parts/scenarios/store/applied-state';
 import { checkSameData } from '#grader/parts/scenarios/store/check-data';
-import { COMPACT, header, putOperation } from '#grader/parts/scenarios/store/commands';
+import { COMPACT, header, putOperation, readRequest } from '#grader/parts/scenarios/store/commands';
 import { FakeCallback, ONE_ANSWER } from '#grader/parts/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
 import {
+  PLACES,
   type PlaceName,
   fillerPuts,
   inAllPlaces,
@@ -22,9 +23,8 @@ import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, equalBytes } from '#kit/bytes';
 import type { EngineSnapshot, WriteOperation } from '#kit/engine';
 import { makeEntry } from '#kit/raft/message';
-import { adminCommand, encodeCommand, readCommand, writeCommand } from '#kit/store/command';
-import { versionOf } from '#kit/store/region';
-import { epochNotMatch, keyNotInRegion } from '#kit/store/region-errors';
+import { adminCommand, encodeCommand, writeCommand } from '#kit/store/command';
+import { epochNotMatch } from '#kit/store/region-errors';
 import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 import { expectLog, handleAtOnce, proposeDirectly, storedApplyState } from './one-round';
@@ -32,26 +32,24 @@ import { expectLog, handleAtOnce, proposeDirectly, storedApplyState } from './on
 /** A plain solution compares each entry with each waiting proposal, so a leader gets fewer entries than a follower. */
 const PUTS_MAX = 550;
 
-/** `checkApply` returns an error for a command that begins with this put, and for one of an old version. */
-const FOREIGN = putOperation('of another region', 'refused');
-
 interface Step {
-  /** An admin command raises the version of the region. A stale command has the version before that. */
-  readonly kind: 'write' | 'read' | 'admin' | 'stale' | 'foreign' | 'no-op';
+  /** `checkApply` rejects a stale command, once the admin command before it has taken its first key from the region. */
+  readonly kind: 'write' | 'read' | 'admin' | 'stale' | 'no-op';
   readonly batch?: readonly WriteOperation[];
 }
 
 function hardSteps(place: PlaceName): Step[] {
   const [first, second, third] = rewrites(place);
+  const lost = (value: string): WriteOperation => putOperation(`${place} lost`, value);
   return [
     { kind: 'write', batch: first },
     { kind: 'read' },
-    { kind: 'write', batch: [putOperation(`${place} admin`, 'replaced by applyAdmin')] },
+    { kind: 'write', batch: [lost('accepted'), putOperation(`${place} admin`, 'replaced by applyAdmin')] },
     { kind: 'admin', batch: [putOperation(`${place} admin`, 'by applyAdmin'), ...second] },
-    { kind: 'stale', batch: [putOperation(`${place} stale`, 'refused')] },
+    { kind: 'stale', batch: [lost('refused')] },
     { kind: 'no-op' },
     { kind: 'write', batch: third },
-    { kind: 'foreign', batch: [FOREIGN, ...first] },
+    { kind: 'stale', batch: [lost('refused again'), ...first] },
   ];
 }
 
@@ -93,8 +91,7 @@ class LongRound {
     private readonly steps: readonly Step[],
     private readonly snapshotIndex: number,
   ) {
-    let version = 1;
-    this.commands = steps.map((step) => commandOf(step, step.kind === 'admin' ? version++ : version));
+    this.commands = steps.map(commandOf);
     this.admins = steps.filter(({ kind }) => kind === 'admin');
     this.hostPeer();
   }
@@ -107,10 +104,10 @@ class LongRound {
 
   private hostPeer(): void {
     const { peer, calls } = this;
-    peer.onCheck = ({ header: sent, requests: [first] }) => {
-      if (sent?.regionEpoch?.version !== versionOf(peer.region)) return epochNotMatch([peer.region]);
-      const isForeign = first?.put !== undefined && equalBytes(first.put.key, FOREIGN.key);
-      return isForeign ? keyNotInRegion(bytesOf('of another region'), peer.region) : undefined;
+    const lostKeys: Uint8Array[] = [];
+    peer.onCheck = ({ requests: [first] }) => {
+      const isLost = lostKeys.some((key) => first?.put !== undefined && equalBytes(first.put.key, key));
+      return isLost ? epochNotMatch([peer.region]) : undefined;
     };
     peer.onAdmin = ({ index }, _, batch) => {
       const { appliedIndex } = peer.applyState;
@@ -121,8 +118,8 @@ class LongRound {
           `applyAdmin was called for entry ${index}. Expected the applied index ${index - 1} or ${index} in ` +
           `\`applyState\` of the peer then, found ${appliedIndex}.`,
       );
+      lostKeys.push(bytesOf(`${PLACES[calls.applyAdmin]} lost`));
       batch.push(...(this.admins[calls.applyAdmin++]?.batch ?? []));
-      peer.region = { ...peer.region, regionEpoch: { confVer: 1, version: versionOf(peer.region) + 1 } };
       peer.applyState = { ...peer.applyState, truncatedTerm: calls.applyAdmin };
       const afterWrite = (): void => {
         calls.afterWrite++;
@@ -189,7 +186,6 @@ class LongRound {
   expectAnswers(): void {
     for (const { step, callback } of this.waiting) {
       if (step.kind === 'stale') callback.expectError('epochNotMatch', 'checkApply returns this error for it');
-      else if (step.kind === 'foreign') callback.expectError('keyNotInRegion', 'checkApply returns this error for it');
       else callback.expectDone('its entry is committed and applied');
     }
     const reads = this.steps.filter(({ kind }) => kind === 'read').length;
@@ -201,10 +197,8 @@ class LongRound {
   }
 }
 
-/** @param version the region's version when the command is applied */
-function commandOf({ kind, batch }: Step, version: number): RaftCmdRequest | undefined {
-  const fields = { ...header(), regionEpoch: { confVer: 1, version: kind === 'stale' ? version - 1 : version } };
+function commandOf({ kind, batch }: Step): RaftCmdRequest | undefined {
   if (kind === 'no-op') return undefined;
-  if (kind === 'read') return readCommand(fields);
-  return kind === 'admin' ? adminCommand(fields, COMPACT) : writeCommand(fields, batch!);
+  if (kind === 'read') return readRequest();
+  return kind === 'admin' ? adminCommand(header(), COMPACT) : writeCommand(header(), batch!);
 }
