@@ -119,9 +119,8 @@ export function withLocks(
   return mutations.reduce(lock, region);
 }
 
-/** The choices that the page leaves to a prewrite when it checks a key. */
+/** The records that the page lets a prewrite ignore. */
 export interface PrewriteChecks {
-  readonly isConflictFirst?: boolean;
   /** Whether the rollback records of other transactions are no conflict. */
   readonly passesRollbacks?: boolean;
   /** Whether another transaction's commit exactly at the start timestamp is no conflict. */
@@ -132,18 +131,18 @@ export function obstacleOf(
   region: RegionModel,
   key: Uint8Array,
   startTimestamp: bigint,
-  { isConflictFirst, passesRollbacks, passesCommitAtStart }: PrewriteChecks = {},
+  { passesRollbacks, passesCommitAtStart }: PrewriteChecks = {},
 ): Obstacle | undefined {
   const lock = lockOf(region, key);
   if (lock?.startTimestamp === startTimestamp) return undefined;
+  if (lock !== undefined) return { key, lock };
   const newest = writesOf(region, key).find(
     (write) => !passesRollbacks || write.kind !== WriteKind.Rollback || write.startTimestamp === startTimestamp,
   );
   const isPassed =
     passesCommitAtStart && newest?.commitTimestamp === startTimestamp && newest.startTimestamp < startTimestamp;
   const isConflict = newest !== undefined && newest.commitTimestamp >= startTimestamp && !isPassed;
-  if (isConflict && (lock === undefined || isConflictFirst)) return { key, conflict: newest.commitTimestamp };
-  return lock && { key, lock };
+  return isConflict ? { key, conflict: newest.commitTimestamp } : undefined;
 }
 
 /** @returns `undefined` if a key cannot be committed: the region stays as it is */

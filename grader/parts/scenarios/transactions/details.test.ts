@@ -55,3 +55,20 @@ test('a prewrite may report some of its errors, in any order', () => {
   const [first, , last] = prewriteErrors(regionOfKey, request);
   expect(allowedErrors(regionOfKey, request, { errors: [last, first] })).toEqual([last, first]);
 });
+
+test('a prewrite may make another choice for each key, even if its conflicts name no key', () => {
+  const disk = MemTree.empty().apply([
+    ...['a', 'b'].flatMap((key) => [lockedBy(key, 3n), rolledBack(key, 12n)]),
+    ...committedPut('c', 'v', 8n, 9n),
+    rolledBack('c', 11n),
+    rolledBack('d', 11n),
+  ]);
+  const regionOfKey = (key: Uint8Array) => modelOfKey(disk, key);
+  const request = prewriteOf(7n, ['a', 'b', 'c', 'd'].map(remove));
+  const [lockOfA, lockOfB] = prewriteErrors(regionOfKey, request);
+  const at = (conflictTs: bigint) => ({ conflict: { conflictTs } });
+  const isAllowed = (...errors: unknown[]) => allowedErrors(regionOfKey, request, { errors }) !== undefined;
+  expect(isAllowed(at(12n), lockOfA, at(11n), at(9n))).toBe(true);
+  expect(isAllowed(at(12n), lockOfA, lockOfB)).toBe(false);
+  expect(isAllowed(at(11n), at(11n), at(9n))).toBe(false);
+});
