@@ -8,10 +8,8 @@ import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import type { StorageReader } from '#kit/storage';
 import type { ScanRequest, ScanResponse } from '#kit/wire/kvrpc';
 
+import { SCAN_RECORDS_MAX } from './work-limits';
 import { withReaders } from './wrap-readers';
-
-/** The number of write records after which a scan stops at the next key. A scan reads one or two for each key. */
-const RECORDS_MAX = 4_096;
 
 /** A value counts as one record for each of this many bytes, so a scan also stops after about 4 MiB. */
 const BYTES_PER_RECORD = 1_024;
@@ -72,7 +70,7 @@ export class ScanBudget {
   resumeKey: Uint8Array | undefined;
   /** `resumeKey`, encoded. */
   private end: Uint8Array | undefined;
-  private left = RECORDS_MAX;
+  private left = SCAN_RECORDS_MAX;
   private readonly start: Uint8Array;
 
   constructor(startKey: Uint8Array) {
@@ -81,7 +79,7 @@ export class ScanBudget {
 
   /** The number of write records that the scan has read. */
   get records(): number {
-    return RECORDS_MAX - this.left;
+    return SCAN_RECORDS_MAX - this.left;
   }
 
   /** The reader also tells the engine what the scan needs: how many keys, and at which timestamp. */

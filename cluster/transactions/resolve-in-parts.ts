@@ -12,13 +12,8 @@ import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 import { KeyError, type ResolveLockRequest, type ResolveLockResponse } from '#kit/wire/kvrpc';
 import { kvResolveLock } from '#labs/lab4c/resolve-lock';
 
+import { RESOLVE_BYTES_MAX, rollbackBytes } from './work-limits';
 import { withReaders } from './wrap-readers';
-
-/** The size of one batch: about 2,500 keys of 20 bytes. */
-const PART_BYTES_MAX = 512 * 1024;
-
-/** The fixed overhead of rolling back one key, in bytes. The rollback also writes the encoded key three times. */
-const ROLLBACK_BYTES = 128;
 
 /** @returns a `retryable` error if locks of the transaction remain in the region */
 export async function resolveInParts(store: MvccStore, request: ResolveLockRequest): Promise<ResolveLockResponse> {
@@ -38,13 +33,13 @@ class Part {
   constructor(private readonly startVersion: bigint) {}
 
   get hasMore(): boolean {
-    return this.bytes > PART_BYTES_MAX;
+    return this.bytes > RESOLVE_BYTES_MAX;
   }
 
   /** Adds a lock if it is the transaction's. Returns false if there is no room for it. */
   admit({ key, value }: KeyValue): boolean {
     if (decodeLock(value).startTimestamp !== this.startVersion || this.keys.has(keyId(key))) return true;
-    this.bytes += 3 * key.length + ROLLBACK_BYTES;
+    this.bytes += rollbackBytes(key);
     if (this.hasMore) return false;
     this.keys.add(keyId(key));
     return true;

@@ -11,7 +11,7 @@ import { Aborted, abortedBy, type CommitOutcome } from './commit-outcome';
 import type { CommitRequests } from './commit-requests';
 
 /** A larger request would hold up its region, and its answer could take longer than the client waits. */
-const ONE_PHASE_KEYS_MAX = 4_096;
+export const ONE_PHASE_KEYS_MAX = 4_096;
 const ONE_PHASE_BYTES_MAX = 4 * 1024 * 1024;
 
 /**

@@ -1,9 +1,10 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries, awkwardUserKeys } from '#grader/parts/scenarios/awkward-data';
-import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
-import { EXTREME_KEYS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
+import { EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, paddingUpTo } from '#harness/scenario/padding';
 import { bytesOf, printBytes } from '#kit/bytes';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import { MAX_TIMESTAMP, lockKey } from '#kit/mvcc/keys';
@@ -11,6 +12,7 @@ import type { Lock } from '#kit/mvcc/lock';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import { type Write, WriteKind } from '#kit/mvcc/write';
 import { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
+import { PREWRITE_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import {
   committed,
   committedPut,
@@ -112,7 +114,7 @@ const CALLS: readonly Call[] = [
 export const bytesOnDisk = gradedTest('lab4a', 'bytes-on-disk', {
   title: 'Each writing function adds one operation to the batch. The operation has exactly the documented bytes',
   points: 3,
-  settings: [...DATA_SETTINGS, VARIED_FIELDS, ...EXTREME_SETTINGS],
+  settings: [...DATA_SETTINGS, VARIED_FIELDS, EXTREME_KEYS, paddingUpTo(PREWRITE_KEYS)],
   recordsName: true,
   references: percolator('figure 4'),
   docsAnchor: 'records-on-disk',
@@ -127,7 +129,7 @@ export const bytesOnDisk = gradedTest('lab4a', 'bytes-on-disk', {
         isPart: true,
       }),
       testCase('A batch can hold thousands of keys', () => writesEveryKey(context, manyChanges(context)), {
-        onlyWith: MANY_ITEMS,
+        onlyWith: PADDING,
         isPart: true,
       }),
       testCase('A record or lock of another transaction keeps its start timestamp', () => writesForAnother(region), {

@@ -1,4 +1,4 @@
-/** Cases with extreme keys, and with thousands of keys or records. */
+/** Cases with extreme keys, and with thousands of keys. */
 import {
   COMMIT,
   EARLIER,
@@ -18,7 +18,6 @@ import {
   committedPut,
   lockedBy,
   removedValue,
-  rolledBack,
   storedValue,
   unlocked,
 } from '#grader/parts/scenarios/mvcc/records';
@@ -59,46 +58,28 @@ export async function writesEveryKey(context: ScenarioContext, changes: readonly
   reader.close();
 }
 
-/** Calls each function that reads for each key. The results must still be right after the last call. */
+/** Reads the lock of each key, and calls the other functions for the first keys. No call may change a result. */
 export async function readsEveryKey(context: ScenarioContext, all: readonly KeyChange[]): Promise<void> {
   const changes = all.slice(0, FIRST_CHANGES);
-  const region = await MvccRegion.start(context, [
-    ...valuesOf(changes),
-    ...commitsOf(changes),
-    ...locksOf(changes, LATER),
-  ]);
+  const region = await MvccRegion.start(context, [...valuesOf(changes), ...commitsOf(changes), ...locksOf(all, LATER)]);
   const [earlier, writer, reader] = [
     new ScriptedTransaction(region, EARLIER),
     new ScriptedTransaction(region, START),
     new ScriptedTransaction(region, COMMIT),
   ];
-  for (const change of changes) {
-    const { key, value, kind } = change;
+  for (const { key, value, kind } of changes) {
     const write = { kind, startTimestamp: START, commitTimestamp: COMMIT };
     await reader.expectValue(key, kind === WriteKind.Put ? value : undefined);
-    await reader.expectLock(key, lockFor(changes, change, LATER));
     await writer.expectCurrentWrite(key, write);
     await writer.expectMostRecentWrite(key, write);
   }
+  for (const change of all) await reader.expectLock(change.key, lockFor(all, change, LATER));
   // `START` is before the commit, so it sees no value. `EARLIER` has written nothing.
   for (const { key } of changes.slice(0, 20)) {
     await writer.expectValue(key, undefined);
     await earlier.expectCurrentWrite(key, undefined);
   }
   for (const transaction of [earlier, writer, reader]) transaction.end();
-}
-
-/** The only version of a key is older than thousands of other records. */
-export async function longHistory(context: ScenarioContext): Promise<void> {
-  const newer = Array.from({ length: context.inputs.size('many records', 4_200) }, (_, i) => {
-    const start = BigInt(100 + 2 * i);
-    return i % 2 === 0 ? rolledBack('k', start) : committed('k', WriteKind.Lock, start, start + 1n);
-  });
-  const region = await MvccRegion.start(context, [...committedPut('k', 'v', 3n, 5n), ...newer]);
-  const [writer, reader] = [new ScriptedTransaction(region, 3n), new ScriptedTransaction(region, LATER)];
-  await reader.expectValue('k', 'v');
-  await writer.expectCurrentWrite('k', { kind: WriteKind.Put, startTimestamp: 3n, commitTimestamp: 5n });
-  for (const transaction of [writer, reader]) transaction.end();
 }
 
 export async function readsNearVersions(context: ScenarioContext): Promise<void> {

@@ -2,9 +2,10 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardUserKeys } from '#grader/parts/scenarios/awkward-data';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, padding } from '#harness/scenario/padding';
 import { WriteKind } from '#kit/mvcc/write';
 import { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
-import { MANY, committed, committedPut, lockedBy, rolledBack } from '#grader/parts/scenarios/mvcc/records';
+import { committed, committedPut, lockedBy, rolledBack } from '#grader/parts/scenarios/mvcc/records';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
 
 import { ScriptedTransaction } from './scripted-transaction';
@@ -52,12 +53,13 @@ async function newestRecords(context: ScenarioContext): Promise<void> {
 export const ownRecord = gradedTest('lab4a', 'own-record', {
   title: "currentWrite returns only the transaction's own record. The record can have any kind",
   points: 3,
+  settings: [PADDING],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-record-of-the-transaction',
   cases: () => [
     testCase('currentWrite finds the record by its start timestamp', ownRecords, { each: [0n, LARGE] }),
-    testCase('currentWrite finds the record behind many newer ones', manyNewer),
+    testCase('currentWrite finds the record behind many newer ones', manyNewer, { onlyWith: PADDING }),
     testCase('currentWrite finds a commit that came long after the start', committedLongAfter),
     testCase('currentWrite does not return the record of a similar key', (context) =>
       similarKeysApart(context, 'expectCurrentWrite'),
@@ -84,14 +86,25 @@ async function similarKeysApart(
   }
 }
 
-/** The key has many newer records, so the transaction's own record is the last one that a search reaches. */
+/**
+ * The key has many newer records, so the transaction's own record is the last one that a search reaches. Transaction 4
+ * was rolled back while transaction 3 held the lock.
+ */
 async function manyNewer(context: ScenarioContext): Promise<void> {
-  const newer = Array.from({ length: context.inputs.size('records', MANY) }, (_, i) =>
-    rolledBack('k', BigInt(100 + i)),
-  );
-  const region = await MvccRegion.start(context, [...committedPut('k', 'v', 3n, 5n), ...newer]);
+  const kind = WriteKind.Delete;
+  const newer = Array.from({ length: padding(context, 'newer records') }, (_, i) => ({
+    kind,
+    startTimestamp: BigInt(100 + 2 * i),
+    commitTimestamp: BigInt(101 + 2 * i),
+  }));
+  const region = await MvccRegion.start(context, [
+    ...committedPut('k', 'v', 3n, 5n),
+    rolledBack('k', 4n),
+    ...newer.map(({ startTimestamp, commitTimestamp }) => committed('k', kind, startTimestamp, commitTimestamp)),
+  ]);
   const transaction = new ScriptedTransaction(region, 3n);
   await transaction.expectCurrentWrite('k', { kind: WriteKind.Put, startTimestamp: 3n, commitTimestamp: 5n });
+  await transaction.expectMostRecentWrite('k', newer.at(-1));
   transaction.end();
 }
 

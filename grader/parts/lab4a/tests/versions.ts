@@ -1,21 +1,24 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
-import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
-import { EXTREME_KEYS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
+import { ALL_FIELDS, EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, padding, paddingUpTo } from '#harness/scenario/padding';
 import { WriteKind } from '#kit/mvcc/write';
 import { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
+import { idleHistory } from '#grader/parts/scenarios/mvcc/padded-keys';
+import { PREWRITE_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import { MANY, committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
 
-import { longHistory, readsEveryKey, readsNearVersions } from './extreme-cases';
+import { readsEveryKey, readsNearVersions } from './extreme-cases';
 import { ScriptedTransaction } from './scripted-transaction';
 
 export const readByTimestamp = gradedTest('lab4a', 'read-by-timestamp', {
   title: 'getValue returns the newest version that was committed at or before the start timestamp',
   points: 3,
-  settings: EXTREME_SETTINGS,
+  settings: [EXTREME_KEYS, ALL_FIELDS, paddingUpTo(PREWRITE_KEYS)],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-visible-version',
@@ -26,11 +29,11 @@ export const readByTimestamp = gradedTest('lab4a', 'read-by-timestamp', {
     testCase('Reads find the records of extreme keys', (context) => readsEveryKey(context, extremeChanges(context)), {
       onlyWith: EXTREME_KEYS,
     }),
-    testCase('One transaction can read hundreds of keys', (context) => readsEveryKey(context, manyChanges(context)), {
-      onlyWith: MANY_ITEMS,
+    testCase('One transaction can read thousands of keys', (context) => readsEveryKey(context, manyChanges(context)), {
+      onlyWith: PADDING,
     }),
-    testCase('Reads find a version behind thousands of newer records', longHistory, { onlyWith: MANY_ITEMS }),
-    testCase('Reads keep similar values apart, at extreme timestamps', readsNearVersions, { onlyWith: MANY_ITEMS }),
+    testCase('getValue finds any of the many versions of a key', manyVersions, { onlyWith: PADDING }),
+    testCase('Reads keep similar values apart, at extreme timestamps', readsNearVersions, { onlyWith: ALL_FIELDS }),
   ],
 });
 
@@ -84,6 +87,23 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
   }
 }
 
+/** Every third version is a delete. The test reads the oldest versions, some in the middle, and the newest. */
+async function manyVersions(context: ScenarioContext): Promise<void> {
+  const versions = Array.from({ length: padding(context, 'versions', MANY) }, (_, i) => ({
+    commit: BigInt(2 * i + 2),
+    value: i % 3 === 2 ? undefined : `version ${i}`,
+  }));
+  const records = versions.flatMap(({ commit, value }) =>
+    value === undefined
+      ? committed('k', WriteKind.Delete, commit - 1n, commit)
+      : committedPut('k', value, commit - 1n, commit),
+  );
+  const region = await MvccRegion.start(context, records);
+  const middle = versions.length >> 1;
+  for (const { commit, value } of [...versions.slice(0, 3), ...versions.slice(middle, middle + 3), versions.at(-1)!])
+    await expectValueAt(region, commit, value);
+}
+
 export const deletesAreVersions = gradedTest('lab4a', 'deletes-are-versions', {
   title: 'After a key is deleted, later transactions find no value. Earlier transactions still read the old value',
   points: 1,
@@ -108,6 +128,7 @@ export const deletesAreVersions = gradedTest('lab4a', 'deletes-are-versions', {
 export const rollbacksAndLocks = gradedTest('lab4a', 'rollbacks-and-locks', {
   title: 'getValue skips records of the kinds Rollback and Lock, even if a key has many of them',
   points: 3,
+  settings: [PADDING],
   recordsName: true,
   references: '',
   docsAnchor: 'the-visible-version',
@@ -115,7 +136,7 @@ export const rollbacksAndLocks = gradedTest('lab4a', 'rollbacks-and-locks', {
     testCase('getValue skips Rollback and Lock records, and finds the put before them', skipsToPut),
     testCase('getValue skips Rollback and Lock records, and stops at the delete before them', skipsToDelete),
     testCase('getValue finds no value if the key has only Rollback and Lock records', skipsAll),
-    testCase('getValue finds the put behind many rollbacks', skipsManyRollbacks),
+    testCase('getValue finds the put behind many Rollback and Lock records', skipsManyRecords, { onlyWith: PADDING }),
   ],
 });
 
@@ -146,10 +167,11 @@ async function skipsAll(context: ScenarioContext): Promise<void> {
   await expectValueAt(region, 12n, undefined);
 }
 
-async function skipsManyRollbacks(context: ScenarioContext): Promise<void> {
-  const many = Array.from({ length: context.inputs.size('records', MANY) }, (_, i) => rolledBack('k', BigInt(100 + i)));
-  const region = await MvccRegion.start(context, [...committedPut('k', 'v', 3n, 5n), ...many]);
+async function skipsManyRecords(context: ScenarioContext): Promise<void> {
+  const versions = [...committedPut('k', 'older', 1n, 2n), ...committedPut('k', 'v', 3n, 5n)];
+  const region = await MvccRegion.start(context, [...versions, ...idleHistory('k', padding(context, 'newer records'))]);
   await expectValueAt(region, LARGE, 'v');
+  await expectValueAt(region, 4n, 'older');
 }
 
 /** Checks the value of the key "k" that a transaction with this start timestamp reads. */

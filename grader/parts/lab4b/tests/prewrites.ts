@@ -1,7 +1,8 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries, awkwardUserKeys } from '#grader/parts/scenarios/awkward-data';
 import { EACH_LOCK } from '#grader/parts/scenarios/mvcc/each-lock';
-import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
+import { extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
+import { PADDED_EVENTS_MAX, PREWRITE_KEYS, REQUEST_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import {
   MANY_KEYS,
   committed,
@@ -11,10 +12,11 @@ import {
   storedValue,
 } from '#grader/parts/scenarios/mvcc/records';
 import { BASES } from '#grader/parts/scenarios/mvcc/timestamps';
-import { CLUSTER_INPUTS, EXTREME_KEYS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { CLUSTER_INPUTS, EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, padding, paddingUpTo } from '#harness/scenario/padding';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { locked, writeConflict } from '#kit/mvcc/key-errors';
 import { lockKey } from '#kit/mvcc/keys';
@@ -25,22 +27,32 @@ import { lockOnly, prewriteOf, put, remove } from '#grader/parts/scenarios/trans
 
 import { prewritesEachLock } from './each-lock';
 import { prewritesEveryKey } from './extreme-cases';
+import {
+  PARTLY_PREWRITTEN,
+  conflictBehindManyRollbacks,
+  lockOutlastsRequests,
+  locksEachKindOfMany,
+  obstaclesAmongNewKeys,
+  obstaclesAmongOwnLocks,
+  prewritesTheRest,
+} from './padded-cases';
 
 const REFERENCES = percolator('figure 6');
 
 export const prewriteLocks = gradedTest('lab4b', 'prewrite-locks', {
   title: 'kvPrewrite locks all its keys and stores the values. A reader does not see the new values yet',
   points: 3,
-  settings: [...EXTREME_SETTINGS, CLUSTER_INPUTS],
+  settings: [EXTREME_KEYS, paddingUpTo(PREWRITE_KEYS), CLUSTER_INPUTS],
+  maxEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'prewrite',
   cases: () => [
     testCase('kvPrewrite locks each key, and stores the values of puts', locksEachKind, { each: BASES }),
-    testCase('kvPrewrite locks many keys', manyKeys),
+    testCase('kvPrewrite locks many keys in one batch', locksEachKindOfMany, { onlyWith: PADDING }),
     testCase('kvPrewrite locks similar keys, and stores any bytes unchanged', anyBytes),
     testCase('kvPrewrite locks extreme keys', prewritesEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
-    testCase('kvPrewrite locks thousands of keys', prewritesEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
+    testCase('kvPrewrite locks thousands of keys', prewritesEveryKey, { each: [manyChanges], onlyWith: PADDING }),
     testCase('kvPrewrite needs no other region', prewritesEachLock, { each: EACH_LOCK, onlyWith: CLUSTER_INPUTS }),
   ],
 });
@@ -75,14 +87,6 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
   await region.expectPrewrite(prewriteOf(7n, mutations, { primary }), writes);
 }
 
-async function manyKeys(context: ScenarioContext): Promise<void> {
-  const region = await CheckedRegion.start(context);
-  const names = context.inputs.first('keys', MANY_KEYS);
-  const request = prewriteOf(7n, names.map(remove), { primary: 'p' });
-  const locks = names.map((key) => lockedBy(key, 7n, { primary: 'p', kind: WriteKind.Delete }));
-  await region.expectPrewrite(request, locks);
-}
-
 /** The conflict of transaction `start` with a record at `commit`. */
 function conflict(key: Data, start: bigint, commit: bigint): KeyError {
   return writeConflict({ startTs: start, conflictTs: commit, key: dataBytes(key), primary: EMPTY_BYTES });
@@ -92,10 +96,14 @@ export const prewriteConflicts = gradedTest('lab4b', 'prewrite-conflicts', {
   title:
     'kvPrewrite refuses a key that has a record at or after the start timestamp. An older record is not a conflict',
   points: 4,
+  settings: [paddingUpTo(PREWRITE_KEYS)],
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'write-conflicts',
-  cases: () => [testCase('A record is a conflict unless it predates the transaction', conflicts, { each: BASES })],
+  cases: () => [
+    testCase('A record is a conflict unless it predates the transaction', conflicts, { each: BASES }),
+    testCase('Many newer rollbacks do not hide a conflict', conflictBehindManyRollbacks, { onlyWith: PADDING }),
+  ],
 });
 
 async function conflicts(context: ScenarioContext, base: bigint): Promise<void> {
@@ -145,43 +153,50 @@ async function conflicts(context: ScenarioContext, base: bigint): Promise<void> 
 export const prewriteLocked = gradedTest('lab4b', 'prewrite-locked', {
   title: 'kvPrewrite refuses a key that is locked by another transaction, no matter which transaction started first',
   points: 2,
+  settings: [paddingUpTo(REQUEST_KEYS)],
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'write-conflicts',
-  async run(context) {
-    for (const base of BASES) {
-      const lock = { primary: 'p', ttlMs: 5000, kind: WriteKind.Lock };
-      const region = await CheckedRegion.start(context, [
-        lockedBy('earlier', base + 6n, lock),
-        lockedBy('later', base + 8n, lock),
-        ...committedPut('later', 'v', base + 2n, base + 3n),
-      ]);
-      // The other transaction may still commit, and would then overlap with transaction 7.
-      for (const [key, start] of [
-        ['earlier', 6n],
-        ['later', 8n],
-      ] as const) {
-        const error = locked(bytesOf(key), { ...lock, primary: bytesOf('p'), startTimestamp: base + start });
-        for (const mutation of [put(key, 'new'), remove(key), lockOnly(key)])
-          await region.expectPrewriteRefused(prewriteOf(base + 7n, [mutation]), [error], 'write conflicts');
-      }
-    }
-  },
+  cases: () => [
+    testCase('kvPrewrite reports the lock of an earlier or a later transaction', lockOfAnother, { isPart: false }),
+    testCase('A lock stays, however many requests meet it', lockOutlastsRequests, { onlyWith: PADDING }),
+  ],
 });
+
+async function lockOfAnother(context: ScenarioContext): Promise<void> {
+  for (const base of BASES) {
+    const lock = { primary: 'p', ttlMs: 5000, kind: WriteKind.Lock };
+    const region = await CheckedRegion.start(context, [
+      lockedBy('earlier', base + 6n, lock),
+      lockedBy('later', base + 8n, lock),
+      ...committedPut('later', 'v', base + 2n, base + 3n),
+    ]);
+    // The other transaction may still commit, and would then overlap with transaction 7.
+    for (const [key, start] of [
+      ['earlier', 6n],
+      ['later', 8n],
+    ] as const) {
+      const error = locked(bytesOf(key), { ...lock, primary: bytesOf('p'), startTimestamp: base + start });
+      for (const mutation of [put(key, 'new'), remove(key), lockOnly(key)])
+        await region.expectPrewriteRefused(prewriteOf(base + 7n, [mutation]), [error], 'write conflicts');
+    }
+  }
+}
 
 export const prewriteAllOrNothing = gradedTest('lab4b', 'prewrite-all-or-nothing', {
   title: 'If kvPrewrite fails on some keys, it reports at least one of those keys and writes nothing',
   points: 2,
-  settings: [CLUSTER_INPUTS],
+  settings: [CLUSTER_INPUTS, paddingUpTo(PREWRITE_KEYS)],
+  maxEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'all-or-nothing',
   casesAreParts: false,
   cases: () => [
     testCase('A prewrite reports the keys that fail, and does not lock the others', someKeysFail),
-    testCase('A prewrite reports the conflicts of many keys', manyKeysFail),
+    testCase('A prewrite reports the conflicts of many keys', manyKeysFail, { onlyWith: PADDING }),
     testCase('A prewrite reports the conflict of each of several similar keys', similarKeysFail),
-    testCase('A prewrite finds a commit on the last of many keys', lastKeyFails, { onlyWith: CLUSTER_INPUTS }),
+    testCase('A prewrite finds each lock and conflict among many keys', obstaclesAmongNewKeys, { onlyWith: PADDING }),
     testCase('A prewrite finds a commit on any of several similar keys', anyKeyFails, { onlyWith: CLUSTER_INPUTS }),
   ],
 });
@@ -208,7 +223,7 @@ async function someKeysFail(context: ScenarioContext): Promise<void> {
 }
 
 async function manyKeysFail(context: ScenarioContext): Promise<void> {
-  const names = context.inputs.first('keys', MANY_KEYS);
+  const names = MANY_KEYS.slice(0, padding(context, 'keys', REQUEST_KEYS));
   const rollbacks = names.map((key) => rolledBack(key, 9n));
   const many = await CheckedRegion.start(context, rollbacks);
   const conflicts = names.map((key) => conflict(key, 7n, 9n));
@@ -224,13 +239,6 @@ async function similarKeysFail(context: ScenarioContext): Promise<void> {
   const ofEachKey = keys.map((key, i) => conflict(key, 7n, BigInt(10 + i)));
   // Also accepted: some of the errors, or a success, because the records are rollbacks of other transactions.
   await similar.expectPrewriteRefused(prewriteOf(7n, keys.map(remove)), ofEachKey, 'all or nothing');
-}
-
-async function lastKeyFails(context: ScenarioContext): Promise<void> {
-  const names = context.inputs.first('keys', MANY_KEYS);
-  const last = names.at(-1)!;
-  const region = await CheckedRegion.start(context, committedPut(last, 'v', 8n, 9n));
-  await region.expectPrewriteRefused(prewriteOf(7n, names.map(remove)), [conflict(last, 7n, 9n)], 'all or nothing');
 }
 
 async function anyKeyFails(context: ScenarioContext): Promise<void> {
@@ -250,25 +258,38 @@ export const prewriteRepeated = gradedTest('lab4b', 'prewrite-repeated', {
     'A repeated kvPrewrite succeeds and does not change the existing locks. ' +
     'After the commit, a repeated kvPrewrite fails',
   points: 1,
+  settings: [paddingUpTo(PREWRITE_KEYS)],
+  maxEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: '',
   docsAnchor: 'repeated-requests',
-  async run(context) {
-    const records = [
-      lockedBy('a', 7n, { ttlMs: 9000 }),
-      storedValue('a', 'v', 7n),
-      lockedBy('b', 7n, { primary: 'a', kind: WriteKind.Delete }),
-    ];
-    const region = await CheckedRegion.start(context, records);
-    const mutations = [put('a', 'v'), remove('b')];
-    // The lock of "a" has a longer TTL than the request, because its client has extended it. That TTL must stay.
-    await region.expectPrewrite(prewriteOf(7n, mutations), [], 'repeated requests');
-    // A repeated prewrite can have more keys than the first attempt, if regions were merged in between or the first
-    // attempt was sent in several requests.
-    const more = [lockedBy('c', 7n, { primary: 'a' }), storedValue('c', 'v', 7n)];
-    await region.expectPrewrite(prewriteOf(7n, [...mutations, put('c', 'v')]), more, 'repeated requests');
-    // After the commit, the transaction's own record is a conflict. Otherwise it would lock the key again.
-    const done = await CheckedRegion.start(context, committedPut('a', 'v', 7n, 9n));
-    await done.expectPrewriteRefused(prewriteOf(7n, [put('a', 'v')]), [conflict('a', 7n, 9n)], 'repeated requests');
-  },
+  cases: () => [
+    testCase('A repeated prewrite succeeds until its transaction has committed', repeated, { isPart: false }),
+    testCase('A large prewrite can be repeated only in part', prewritesTheRest, {
+      each: PARTLY_PREWRITTEN,
+      onlyWith: PADDING,
+    }),
+    testCase('A repeated prewrite checks each key that it has not locked', obstaclesAmongOwnLocks, {
+      onlyWith: PADDING,
+    }),
+  ],
 });
+
+async function repeated(context: ScenarioContext): Promise<void> {
+  const records = [
+    lockedBy('a', 7n, { ttlMs: 9000 }),
+    storedValue('a', 'v', 7n),
+    lockedBy('b', 7n, { primary: 'a', kind: WriteKind.Delete }),
+  ];
+  const region = await CheckedRegion.start(context, records);
+  const mutations = [put('a', 'v'), remove('b')];
+  // The lock of "a" has a longer TTL than the request, because its client has extended it. That TTL must stay.
+  await region.expectPrewrite(prewriteOf(7n, mutations), [], 'repeated requests');
+  // A repeated prewrite can have more keys than the first attempt, if regions were merged in between or the first
+  // attempt was sent in several requests.
+  const more = [lockedBy('c', 7n, { primary: 'a' }), storedValue('c', 'v', 7n)];
+  await region.expectPrewrite(prewriteOf(7n, [...mutations, put('c', 'v')]), more, 'repeated requests');
+  // After the commit, the transaction's own record is a conflict. Otherwise it would lock the key again.
+  const done = await CheckedRegion.start(context, committedPut('a', 'v', 7n, 9n));
+  await done.expectPrewriteRefused(prewriteOf(7n, [put('a', 'v')]), [conflict('a', 7n, 9n)], 'repeated requests');
+}

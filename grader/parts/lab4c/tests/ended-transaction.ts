@@ -1,6 +1,7 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardUserKeys } from '#grader/parts/scenarios/awkward-data';
 import { EACH_LOCK } from '#grader/parts/scenarios/mvcc/each-lock';
+import { PADDED_EVENTS_MAX } from '#grader/parts/scenarios/mvcc/real-sizes';
 import {
   committed,
   committedPut,
@@ -14,7 +15,9 @@ import { MUCH_LATER } from '#grader/parts/scenarios/mvcc/timestamps';
 import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { percolator } from '#grader/parts/scenarios/references';
+import { sendWithWriteBeforeLatches } from '#grader/parts/scenarios/transactions/padded-requests';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
@@ -22,7 +25,7 @@ import { printTimestamp } from '#kit/timestamp';
 
 import { checksEachPrimary } from './each-lock';
 import { expectRequest, statusWith } from './expect-request';
-import { callWithWriteBeforeLatches } from './meanwhile';
+import { commitBehindManyRecords } from './padded-cases';
 
 const COMMITTED = statusWith({ commitVersion: 25n });
 const ROLLED_BACK = statusWith();
@@ -57,7 +60,8 @@ const ROLLBACKS: readonly Ending[] = [
 export const endedTransaction = gradedTest('lab4c', 'ended-transaction', {
   title: 'After a commit or a rollback, a status check reports that outcome and changes nothing',
   points: 2,
-  settings: [...DATA_SETTINGS, CLUSTER_INPUTS],
+  settings: [...DATA_SETTINGS, CLUSTER_INPUTS, PADDING],
+  maxEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-status-of-a-transaction',
@@ -70,6 +74,7 @@ export const endedTransaction = gradedTest('lab4c', 'ended-transaction', {
       onlyWith: CLUSTER_INPUTS,
     }),
     testCase('A status check reports a commit that came while it waited for its latch', commitsMeanwhile),
+    testCase('Each request finds a commit behind many newer records', commitBehindManyRecords, { onlyWith: PADDING }),
   ],
 });
 
@@ -91,11 +96,9 @@ async function commitsMeanwhile(context: ScenarioContext): Promise<void> {
     after: committedPut('a', 'a1', 20n, 25n),
     why: 'The lock has expired, so the request needs a latch. Before it gets that, transaction 20 commits at 25.',
   } as const;
-  const { kvCheckTxnStatus } = region.region.load('#labs/lab4c/check-txn-status');
   const changes = [unlocked('a'), committed('a', WriteKind.Put, 20n, 25n)];
-  const call = { name: 'kvCheckTxnStatus', request, changes } as const;
   await expectRequest(region, 'kvCheckTxnStatus', request, expected, () =>
-    callWithWriteBeforeLatches(context, region, call, (store) => kvCheckTxnStatus(store, request)),
+    sendWithWriteBeforeLatches(region, 'kvCheckTxnStatus', request, changes),
   );
 }
 

@@ -1,16 +1,18 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
+import { MANY, lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
 import { RunData, TIMESTAMP_OFFSET, TTL_UNIT } from '#grader/parts/scenarios/mvcc/settings';
 import { ALL_FIELDS } from '#grader/parts/scenarios/settings';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, paddingUpTo } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { MemTree } from '#kit/engines/mem-tree';
 import { LOGICAL_LIMIT, composeTimestamp } from '#kit/timestamp';
 import { Action } from '#kit/wire/kvrpc';
 
 import { expectRequest, statusWith } from './expect-request';
+import { lockOutlastsChecks } from './padded-cases';
 
 const LAST = LOGICAL_LIMIT - 1;
 /** 2026 in milliseconds since 1970. Timestamps of this time have more than 53 bits. */
@@ -19,7 +21,7 @@ const NOW_MS = 1_767_225_600_000;
 export const expiredLock = gradedTest('lab4c', 'expired-lock', {
   title: 'A status check rolls back a transaction whose primary lock has expired. The lock stays until it expires',
   points: 2,
-  settings: [TIMESTAMP_OFFSET, TTL_UNIT, ALL_FIELDS],
+  settings: [TIMESTAMP_OFFSET, TTL_UNIT, ALL_FIELDS, paddingUpTo(MANY)],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'expired-locks',
@@ -31,6 +33,7 @@ export const expiredLock = gradedTest('lab4c', 'expired-lock', {
     ]),
     testCase('A status check handles ages and TTLs beyond 32 bits', distantCallers, { onlyWith: ALL_FIELDS }),
     testCase('A status check works at the first and the last millisecond', endsOfTime, { onlyWith: ALL_FIELDS }),
+    testCase('A lock that has not expired stays, however often readers ask', lockOutlastsChecks, { onlyWith: PADDING }),
   ],
 });
 

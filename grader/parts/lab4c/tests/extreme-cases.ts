@@ -18,7 +18,7 @@ import { committedPut, lockedBy, rolledBack, storedValue } from '#grader/parts/s
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { ABORT, SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
+import { EMPTY_BYTES, bytesOf, compareBytes } from '#kit/bytes';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 import { Action, type CheckTxnStatusResponse, type KvPair } from '#kit/wire/kvrpc';
@@ -26,7 +26,7 @@ import { Action, type CheckTxnStatusResponse, type KvPair } from '#kit/wire/kvrp
 import { expectRequest, statusWith } from './expect-request';
 import { lockedPair, pair } from './pairs';
 
-/** Scans all keys when they are visible, when only the last one is, and when the first ones are locked. */
+/** Scans all keys when they are visible, when the first ones are locked, and when only the last one matters. */
 export async function scansEveryKey(context: ScenarioContext, changesOf: ChangesOf): Promise<void> {
   const changes = changesOf(context);
   const last = changes.at(-1)!.key;
@@ -52,12 +52,16 @@ export async function scansEveryKey(context: ScenarioContext, changesOf: Changes
   });
   await scan(COMMIT, EMPTY_BYTES, changes.length + 1, visible);
   for (const [i, { key }] of visible.slice(0, FEW_CHANGES).entries()) await scan(COMMIT, key, 2, visible.slice(i));
-  await scan(START, EMPTY_BYTES, 1, [pair(last, 'old')]);
   const first = changes.slice(0, FIRST_CHANGES);
-  await region.write(locksOf(first, LATER));
-  const locked = first.map((change) => lockedPair(change.key, LATER, lockFor(first, change)));
+  await region.write(locksOf(changes, LATER));
+  const locked = first.map((change) => lockedPair(change.key, LATER, lockFor(changes, change)));
   await scan(LATER, EMPTY_BYTES, first.length, locked);
   await scan(COMMIT, EMPTY_BYTES, FEW_CHANGES, visible);
+  // All those locks and commits are too new for this scan. It must pass them, and find one lock that is not.
+  const late = Uint8Array.of(0xfe);
+  await region.write([lockedBy(late, EARLIER)]);
+  const pairs = [pair(last, 'old'), lockedPair(late, EARLIER)].sort((left, right) => compareBytes(left.key, right.key));
+  await scan(START, EMPTY_BYTES, 2, pairs);
 }
 
 /** The first request also names a key that is committed. The second names one that another transaction has locked. */

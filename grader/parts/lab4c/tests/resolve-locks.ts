@@ -1,18 +1,15 @@
-import { CLUSTER_INPUTS, EXTREME_KEYS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { ALL_FIELDS, CLUSTER_INPUTS, EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
 import { EACH_LOCK } from '#grader/parts/scenarios/mvcc/each-lock';
 import {
   COMMIT,
-  type ChangesOf,
   EARLIER,
-  EXTREME_SETTINGS,
   FEW_CHANGES,
   START,
   commitsOf,
   extremeChanges,
   locksOf,
-  manyChanges,
   valuesOf,
 } from '#grader/parts/scenarios/mvcc/extreme-data';
 import {
@@ -27,12 +24,14 @@ import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-regi
 import { SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, padding } from '#harness/scenario/padding';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
 import { resolvesEachLock } from './each-lock';
 import { expectRequest } from './expect-request';
 import { resolvesNearVersions } from './extreme-cases';
+import { resolvesAmongOtherLocks } from './padded-cases';
 
 /**
  * Records that must stay: those of other transactions, and keys without a lock. Two of the locks have the same primary
@@ -72,7 +71,7 @@ export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
     'kvResolveLock commits or rolls back all locks of one transaction in the region. ' +
     'Other transactions keep their locks',
   points: 2,
-  settings: [...EXTREME_SETTINGS, CLUSTER_INPUTS],
+  settings: [EXTREME_KEYS, ALL_FIELDS, PADDING, CLUSTER_INPUTS],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'resolving-locks',
@@ -80,11 +79,11 @@ export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
     testCase('kvResolveLock with a commit timestamp commits all locks of its transaction', commits),
     testCase('kvResolveLock with commitVersion 0 rolls back all locks of its transaction', rollsBack),
     testCase('kvResolveLock succeeds and writes nothing if its transaction has no lock', nothingLocked),
-    testCase('kvResolveLock resolves many locks', manyLocks),
+    testCase('kvResolveLock resolves many locks', manyLocks, { onlyWith: PADDING }),
     testCase('kvResolveLock resolves the lock of each of several similar keys', anyBytes),
-    testCase('Extreme keys can be resolved', resolvesEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
-    testCase('Thousands of locks can be resolved', resolvesEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
-    testCase('Recovery works at the lowest and highest timestamps', resolvesNearVersions, { onlyWith: MANY_ITEMS }),
+    testCase('Extreme keys can be resolved', resolvesExtremeKeys, { onlyWith: EXTREME_KEYS }),
+    testCase('kvResolveLock finds its locks among many others', resolvesAmongOtherLocks, { onlyWith: PADDING }),
+    testCase('Recovery works at the lowest and highest timestamps', resolvesNearVersions, { onlyWith: ALL_FIELDS }),
     testCase('Each kind of lock can be resolved', resolvesEachLock, { each: EACH_LOCK, onlyWith: CLUSTER_INPUTS }),
   ],
 });
@@ -130,7 +129,7 @@ async function rollsBack(context: ScenarioContext): Promise<void> {
 /** Resolves many locks that are interleaved with the locks of another transaction. */
 async function manyLocks(context: ScenarioContext): Promise<void> {
   const kind = WriteKind.Delete;
-  const names = context.inputs.first('keys', MANY_KEYS);
+  const names = MANY_KEYS.slice(0, padding(context, 'keys', MANY_KEYS.length));
   const others = names.map((key) => lockedBy(`${key}, another`, 30n, { primary: 'p' }));
   const locks = names.map((key) => lockedBy(key, 20n, { primary: 'f', kind }));
   const why = `All ${names.length} locks of transaction 20 must be resolved, however many there are.`;
@@ -151,8 +150,8 @@ async function anyBytes(context: ScenarioContext): Promise<void> {
   await expectResolved(context, before, 0n, rollbacks, why);
 }
 
-async function resolvesEveryKey(context: ScenarioContext, changesOf: ChangesOf): Promise<void> {
-  const changes = changesOf(context);
+async function resolvesExtremeKeys(context: ScenarioContext): Promise<void> {
+  const changes = extremeChanges(context);
   const other = lockedBy(Uint8Array.of(0xfe), EARLIER, { primary: changes.at(-1)!.key });
   const [locks, values] = [locksOf(changes), valuesOf(changes.slice(0, FEW_CHANGES))];
   const before = [other, ...locks, ...values];

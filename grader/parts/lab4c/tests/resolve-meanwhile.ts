@@ -3,6 +3,7 @@
  * Method: run a second request after the resolve request has read the locks, and before it acquires the latches.
  */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { RESOLVED_LOCKS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import {
   committed,
   committedPut,
@@ -15,20 +16,29 @@ import {
 import { SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { percolator } from '#grader/parts/scenarios/references';
+import { sendWithWriteBeforeLatches } from '#grader/parts/scenarios/transactions/padded-requests';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, paddingUpTo } from '#harness/scenario/padding';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
 import { expectRequest } from './expect-request';
-import { callWithWriteBeforeLatches } from './meanwhile';
+import { fewOfManyResolvedMeanwhile } from './padded-cases';
 
 export const resolveMeanwhile = gradedTest('lab4c', 'resolve-meanwhile', {
   title: 'kvResolveLock does not change a key that another request has just resolved. A new lock on that key stays',
   points: 2,
+  settings: [paddingUpTo(RESOLVED_LOCKS)],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'between-reading-and-latching',
-  cases: () => [testCase('kvResolveLock skips a key that was just resolved', runMeanwhile, { each: MEANWHILE })],
+  cases: () => [
+    testCase('kvResolveLock skips a key that was just resolved', runMeanwhile, { each: MEANWHILE }),
+    testCase('kvResolveLock looks at each of many keys again', fewOfManyResolvedMeanwhile, {
+      each: [25n, 0n],
+      onlyWith: PADDING,
+    }),
+  ],
 });
 
 interface Meanwhile {
@@ -85,9 +95,7 @@ async function runMeanwhile(context: ScenarioContext, { commitVersion, changes, 
       `After the request had read the locks, and before it got its latches, ${why}. ` +
       'Only "b" must still be resolved.',
   } as const;
-  const { kvResolveLock } = region.region.load('#labs/lab4c/resolve-lock');
-  const call = { name: 'kvResolveLock', request, changes: [unlocked('a'), ...changes] } as const;
   await expectRequest(region, 'kvResolveLock', request, expected, () =>
-    callWithWriteBeforeLatches(context, region, call, (store) => kvResolveLock(store, request)),
+    sendWithWriteBeforeLatches(region, 'kvResolveLock', request, [unlocked('a'), ...changes]),
   );
 }

@@ -1,32 +1,28 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
 import { EACH_LOCK } from '#grader/parts/scenarios/mvcc/each-lock';
-import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
-import {
-  MANY_KEYS,
-  committed,
-  committedPut,
-  lockedBy,
-  rolledBack,
-  storedValue,
-} from '#grader/parts/scenarios/mvcc/records';
-import { CLUSTER_INPUTS, EXTREME_KEYS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
+import { REQUEST_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
+import { committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
+import { CLUSTER_INPUTS, EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, paddingUpTo } from '#harness/scenario/padding';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
 import { rollsBackEachLock } from './each-lock';
 import { expectRequest } from './expect-request';
 import { rollsBackEveryKey } from './extreme-cases';
+import { rollsBackAmongPadding } from './padded-cases';
 
 export const rollback = gradedTest('lab4c', 'rollback', {
   title: "A rollback deletes only its own transaction's lock and value. It also writes a rollback record",
   points: 2,
-  settings: [...EXTREME_SETTINGS, CLUSTER_INPUTS],
+  settings: [EXTREME_KEYS, paddingUpTo(REQUEST_KEYS), CLUSTER_INPUTS],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'rollback',
@@ -35,11 +31,11 @@ export const rollback = gradedTest('lab4c', 'rollback', {
     testCase('A rollback writes its record even if the key has no lock', notLocked),
     testCase("A rollback writes its record, and keeps another transaction's lock and value", lockOfAnother),
     testCase('A rollback changes all keys of its request, and no others', severalKeys),
-    testCase('A rollback handles many keys', manyKeys),
+    testCase('A rollback handles each of many keys by its own state', rollsBackAmongPadding, { onlyWith: PADDING }),
     testCase('A rollback handles each of several similar keys', anyBytes),
     testCase('A repeated rollback succeeds and changes nothing', repeated),
     testCase('A rollback handles extreme keys', rollsBackEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
-    testCase('A rollback handles thousands of keys', rollsBackEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
+    testCase('A rollback handles hundreds of values', rollsBackEveryKey, { each: [manyChanges], onlyWith: PADDING }),
     testCase('A rollback removes each kind of lock', rollsBackEachLock, { each: EACH_LOCK, onlyWith: CLUSTER_INPUTS }),
   ],
 });
@@ -108,14 +104,6 @@ async function severalKeys(context: ScenarioContext): Promise<void> {
   const why =
     'The request names "a", "b" and "c". "b" is locked by another transaction, and "d" is not in the request.';
   await expectRollback(context, { before: [...own, ...others], keys: ['a', 'b', 'c'], after, why });
-}
-
-async function manyKeys(context: ScenarioContext): Promise<void> {
-  const names = context.inputs.first('keys', MANY_KEYS);
-  const before = names.map((key) => lockedBy(key, 20n, { primary: 'p', kind: WriteKind.Delete }));
-  const after = names.map((key) => rolledBack(key, 20n));
-  const why = `All ${names.length} keys of the request must be rolled back.`;
-  await expectRollback(context, { before, keys: names, after, why });
 }
 
 async function anyBytes(context: ScenarioContext): Promise<void> {

@@ -1,19 +1,20 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
-import { EXTREME_SETTINGS, extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
-import { EXTREME_KEYS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
+import { extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
+import { PADDED_EVENTS_MAX, SCANNED_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
+import { EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
-import { MANY_KEYS, committed, committedPut } from '#grader/parts/scenarios/mvcc/records';
+import { committedPut } from '#grader/parts/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { EMPTY_BYTES, compareBytes } from '#kit/bytes';
-import { WriteKind } from '#kit/mvcc/write';
+import { PADDING, paddingUpTo } from '#harness/scenario/padding';
+import { compareBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 
 import { expectRequest } from './expect-request';
 import { scansEveryKey } from './extreme-cases';
-import { pair } from './pairs';
+import { scansAmongDeletedKeys } from './padded-cases';
 
 const ENTRIES = awkwardEntries();
 const KEYS = ENTRIES.map(({ key }) => key);
@@ -23,16 +24,17 @@ const OTHER_STARTS = ['\0\0\0', 'aa', 'abcdefg', 'c', Uint8Array.of(0xff, 0xff, 
 export const scanRange = gradedTest('lab4c', 'scan-range', {
   title: 'A scan begins at the start key and returns keys in ascending order, until it reaches the limit',
   points: 2,
-  settings: EXTREME_SETTINGS,
+  settings: [EXTREME_KEYS, paddingUpTo(SCANNED_KEYS)],
+  maxEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'keys-of-a-scan',
   cases: () => [
     testCase('A scan returns each key once, in ascending order, up to its limit', limits),
     testCase('A scan begins at its start key, or at the next key if that does not exist', starts),
-    testCase('A scan skips many deleted keys, and returns many others', manyKeys),
+    testCase('A scan finds each key among many deleted ones', scansAmongDeletedKeys, { onlyWith: PADDING }),
     testCase('A scan returns extreme keys', scansEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
-    testCase('A scan returns thousands of keys', scansEveryKey, { each: [manyChanges], onlyWith: MANY_ITEMS }),
+    testCase('A scan returns thousands of keys', scansEveryKey, { each: [manyChanges], onlyWith: PADDING }),
   ],
 });
 
@@ -46,22 +48,6 @@ async function starts(context: ScenarioContext): Promise<void> {
   const region = await start(context);
   for (const key of KEYS) for (const limit of [1, 2]) await expectScan(region, key, limit);
   for (const key of OTHER_STARTS) for (const limit of [1, 2, 1000]) await expectScan(region, key, limit);
-}
-
-/** Scans many existing keys that are preceded by as many deleted keys. */
-async function manyKeys(context: ScenarioContext): Promise<void> {
-  const names = context.inputs.first('keys', MANY_KEYS);
-  const deleted = names.map((key) => committed(`deleted ${key}`, WriteKind.Delete, 10n, 11n));
-  const region = await CheckedRegion.start(context, [
-    ...deleted,
-    ...names.flatMap((key) => committedPut(key, 'v', 10n, 11n)),
-  ]);
-  const request = { startKey: EMPTY_BYTES, limit: 2 * names.length, version: 20n };
-  const pairs = names.map((key) => pair(key, 'v'));
-  const why =
-    `The region has ${names.length} deleted keys, and after them ${names.length} keys that exist. ` +
-    'The limit is greater.';
-  await expectRequest(region, 'kvScan', request, { property: 'keys of a scan', response: { pairs }, why });
 }
 
 /** Starts a region in which each key has two versions. A scan must return each key only once. */

@@ -1,9 +1,8 @@
 /** Transactions at the limits: keys at the ends of the key space, thousands of keys, and megabytes of values. */
 import { nearValues } from '#grader/parts/scenarios/near-duplicates';
 import { sortedDistinct } from '#grader/parts/scenarios/awkward-data';
-import { EXTREME_KEYS, MANY_ITEMS } from '#grader/parts/scenarios/settings';
 import type { ScenarioContext } from '#harness/scenario/context';
-import type { Setting } from '#harness/scenario/settings';
+import { padding } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import type { KeyValue, WriteBatch } from '#kit/engine';
 import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';
@@ -11,6 +10,7 @@ import { MAX_TIMESTAMP, lockKey, versionKey } from '#kit/mvcc/keys';
 import type { Lock } from '#kit/mvcc/lock';
 import { WriteKind } from '#kit/mvcc/write';
 
+import { PREWRITE_KEYS } from './real-sizes';
 import { committed, lockedBy, storedValue } from './records';
 import { LARGE } from './timestamps';
 
@@ -26,9 +26,6 @@ export const TTL_MS = 4321;
 export interface KeyChange extends KeyValue {
   readonly kind: WriteKind;
 }
-
-/** The settings of the cases with `extremeChanges` and with `manyChanges`. */
-export const EXTREME_SETTINGS: readonly Setting[] = [EXTREME_KEYS, MANY_ITEMS];
 
 /** `extremeChanges` or `manyChanges`. The keys are in ascending order. */
 export type ChangesOf = (context: ScenarioContext) => readonly KeyChange[];
@@ -54,8 +51,6 @@ export function extremeChanges(context: ScenarioContext): readonly KeyChange[] {
   return context.inputs.some('extreme keys', changes);
 }
 
-const MANY_CHANGES = 4_200;
-
 /** The small values of so many changes exceed 1 MiB. That is enough for a function that reads a single key. */
 export const FIRST_CHANGES = 300;
 
@@ -65,9 +60,9 @@ export const FEW_CHANGES = 20;
 /** The lengths of the large values, by position. With them, a prewrite still stays below `MAX_BATCH_BYTES`. */
 const LARGE_VALUES: Readonly<Record<number, number>> = { 30: 70_000, 40: 4_200_000 };
 
-/** More than 4,096 puts, whose small values alone exceed 4 MiB, and some changes of the other kinds. */
+/** The padding of the run, as puts and a few other changes. At its largest, the small values alone exceed 4 MiB. */
 export function manyChanges(context: ScenarioContext): readonly KeyChange[] {
-  return Array.from({ length: context.inputs.size('many keys', MANY_CHANGES) }, (_, i) => ({
+  return Array.from({ length: padding(context, 'keys', PREWRITE_KEYS) }, (_, i) => ({
     key: numbered(i, 16),
     value: numbered(i, LARGE_VALUES[i] ?? (i < FIRST_CHANGES ? 4_000 : 820)),
     kind: [WriteKind.Delete, WriteKind.Lock][(i + 50) % 100] ?? WriteKind.Put,

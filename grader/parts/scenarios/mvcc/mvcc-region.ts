@@ -36,6 +36,8 @@ interface RegionService extends TransactionRequests {
   readonly engine: Engine;
   /** The keys that requests can read and write. Default: all. */
   region?: Region;
+  /** The number of batches that requests have written. */
+  batches: number;
   readonly send: MvccRegion['send'];
   /**
    * Creates the `MvccStore` that handlers receive. All instances share the same latches.
@@ -154,6 +156,11 @@ export class MvccRegion {
     return new SubjectNotes(this.context.simulation, `${this.store.actor}, subject ${++this.subjects}`, name, kind);
   }
 
+  /** The number of batches that requests have written. */
+  get batches(): number {
+    return this.store.service!.batches;
+  }
+
   /** A description of each record on the disk; see `describeRecords`. */
   get records(): readonly string[] {
     return describeRecords(this.store.disk.tree);
@@ -191,6 +198,7 @@ async function boot(engine: Engine, code: NodeCode, observer: RequestObserver | 
       const write = async (batch: WriteBatch): Promise<void> => {
         for (const { cf, key } of batch) limited?.check(cf, key);
         await engine.write(batch, { sync: true });
+        service.batches++;
         wrote?.();
       };
       return Promise.resolve({ reader: limited ?? snapshot, write });
@@ -212,7 +220,7 @@ async function boot(engine: Engine, code: NodeCode, observer: RequestObserver | 
     observed?.answered(response);
     return response;
   };
-  const service: RegionService = { ...makeRequests(send), send, code, engine, newStore };
+  const service: RegionService = { ...makeRequests(send), send, code, engine, newStore, batches: 0 };
   return service;
 }
 

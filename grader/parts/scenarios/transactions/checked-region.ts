@@ -172,10 +172,11 @@ export class CheckedRegion {
     const isChosen = (outcome?: Outcome): boolean =>
       outcome !== undefined && sameResponse(name, outcome.response, found, overlooked);
     const isOtherPrewrite = name === 'kvPrewrite' && !isChosen(usual);
+    const latched = meanwhile.length === 0 ? before : before.apply(meanwhile);
     const other = isOtherPrewrite
-      ? allowedPrewrite(before, request as PrewriteRequest, found, overlooked)
+      ? allowedPrewrite(latched, request as PrewriteRequest, found, overlooked)
       : usual.alternative;
-    const missed = isOtherPrewrite ? missedPrewrite(before, request as PrewriteRequest, found) : undefined;
+    const missed = isOtherPrewrite ? missedPrewrite(latched, request as PrewriteRequest, found) : undefined;
     const expectation = { ...usual, ...(isChosen(other) ? other : missed) };
     const exchange: Exchange = {
       text,
@@ -183,7 +184,7 @@ export class CheckedRegion {
       isRight: () => sameResponse(name, expectation.response, found, overlooked),
       print: () => printResponses(name, expectation.response, found),
       isUnsafe() {
-        const disks = { before: before.apply(meanwhile), after };
+        const disks = { before: latched, after };
         return misleadsClient(name, request, found, disks) || damagesData(name, request, disks);
       },
     };
