@@ -35,7 +35,7 @@ export async function readsEveryKey(context: ScenarioContext, changesOf: Changes
     await region.expectResponse(
       'kvGet',
       getAt(COMMIT, key),
-      `kvGet ${printBytes(key)} at ${COMMIT}`,
+      () => `kvGet ${printBytes(key)} at ${COMMIT}`,
       () => Promise.resolve(responses[i]),
       {
         response: GetResponse.create(kind === WriteKind.Put ? { value } : { notFound: true }),

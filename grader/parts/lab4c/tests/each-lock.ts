@@ -37,7 +37,7 @@ async function startRegion(
     const { region, answer } = execute(model, name, request);
     const disk = region === model ? checked.disk : diskOf(region);
     model = region;
-    const text = `${name}: ${describeRequest(name, request)}`;
+    const text = (): string => `${name}: ${describeRequest(name, request)}`;
     const send = (): Promise<unknown> => checked.region.send(name, request);
     return await checked.expectResponse(name, request, text, send, { response: answer, disk, property });
   });

@@ -33,7 +33,8 @@ export async function expectRequest<Name extends RequestName>(
   send: () => Promise<unknown> = () => region.region.requests[name](request as never),
 ): Promise<void> {
   const disk = after === undefined ? region.disk : MemTree.empty().apply(after);
-  await region.expectResponse(name, request, `${name}: ${describeRequest(name, request)}`, send, { ...expected, disk });
+  const text = (): string => `${name}: ${describeRequest(name, request)}`;
+  await region.expectResponse(name, request, text, send, { ...expected, disk });
 }
 
 /** The response of `kvCheckTxnStatus` with these fields. The others are 0. */

@@ -34,12 +34,11 @@ import { checkResolved, resolveWritten } from './resolve-check';
 interface Running {
   readonly name: RequestName;
   readonly request: never;
-  readonly what: string;
   readonly beganAt: number;
   /** The earliest state of the region that the request may have read, as an index into `SerialCheck.versions`. */
   readonly firstVersion: number;
   /** The requests that ran at the same time. */
-  readonly others: Set<string>;
+  readonly others: Set<Running>;
   /** The response that matches the request's write; `undefined` if it has written nothing. */
   response?: object;
 }
@@ -57,7 +56,7 @@ export class SerialCheck implements RequestObserver {
   /** The disk after the last write. */
   private disk = MemTree.empty();
   private readonly running = new Set<Running>();
-  private readonly log: string[] = [];
+  private readonly log: (() => string)[] = [];
   private time = 0;
 
   private constructor(
@@ -71,7 +70,7 @@ export class SerialCheck implements RequestObserver {
 
   static async create(context: ScenarioContext, property: Property, initial: RegionModel): Promise<SerialCheck> {
     const serial = new SerialCheck(context, property);
-    context.describe = () => `Requests in the order of their answers:\n${serial.log.join('\n')}`;
+    context.describe = () => `Requests in the order of their answers:\n${serial.log.map((line) => line()).join('\n')}`;
     serial.versions.push(initial);
     serial.region = await MvccRegion.start(context, recordsOf(initial), serial);
     serial.disk = serial.region.store.disk.tree;
@@ -94,17 +93,15 @@ export class SerialCheck implements RequestObserver {
   }
 
   begin(name: RequestName, request: never): ObservedRequest {
-    const what = `${name}: ${describeRequest(name, request)}`;
-    const others = new Set([...this.running].map((other) => other.what));
+    const others = new Set(this.running);
     const begun: Running = {
       name,
       request,
-      what,
       beganAt: ++this.time,
       firstVersion: this.versions.length - 1,
       others,
     };
-    for (const other of this.running) other.others.add(what);
+    for (const other of this.running) other.others.add(begun);
     if (others.size > 0) this.context.cover('two requests ran at the same time');
     this.running.add(begun);
     return {
@@ -115,7 +112,7 @@ export class SerialCheck implements RequestObserver {
   }
 
   private wrote(writer: Running): void {
-    const { name, request, what } = writer;
+    const { name, request } = writer;
     const before = this.model;
     const { tree } = this.region.store.disk;
     const { overlooked } = this.context;
@@ -129,18 +126,21 @@ export class SerialCheck implements RequestObserver {
       name === 'kvResolveLock' ? resolveWritten(before, tree, request) : execute(before, name, request, { errors: [] });
     const differences = hasRecords(tree, recordsOf(region)) ? [] : differencesFrom(diskOf(region));
     // The terminal has no room for the differences after both the preface and the whole request.
-    const subject = this.preface === '' ? `${what}.\nIts changes of the disk` : `${this.preface}The writes of ${name}`;
+    const subject = (): string =>
+      this.preface === ''
+        ? `${describeRunning(writer)}.\nIts changes of the disk`
+        : `${this.preface}The writes of ${name}`;
     check(
       differences.length === 0,
       this.property,
-      () => `${subject} are wrong:\n${indented(differences.join('\n'))}\n` + circumstances(writer, [before]),
+      () => `${subject()} are wrong:\n${indented(differences.join('\n'))}\n` + circumstances(writer, [before]),
       () => ({ unsafe: damagesData(name, request, { before: this.disk, after: tree }) }),
     );
     const needless = mayBeNeedless ? [] : needlessWrites(this.disk, tree);
     check(
       needless.length === 0,
       'needless writes',
-      () => `${what}.\n${describeNeedless(needless)}\n${circumstances(writer, [before])}`,
+      () => `${describeRunning(writer)}.\n${describeNeedless(needless)}\n${circumstances(writer, [before])}`,
     );
     this.disk = tree;
     this.versions.push(region);
@@ -148,12 +148,14 @@ export class SerialCheck implements RequestObserver {
   }
 
   private answered(request: Running, response: unknown): void {
-    const { name, what } = request;
+    const { name } = request;
     const found = describeAnswer(name, response);
     this.running.delete(request);
-    this.log.push(`[${request.beganAt} to ${++this.time}] ${what} → ${found}`);
+    const endedAt = ++this.time;
+    this.log.push(() => `[${request.beganAt} to ${endedAt}] ${describeRunning(request)} → ${found}`);
     const seen = this.versions.slice(request.firstVersion);
-    const fail = (problem: string): string => `${this.preface}${what}.\n${problem}\n${circumstances(request, seen)}`;
+    const fail = (problem: string): string =>
+      `${this.preface}${describeRunning(request)}.\n${problem}\n${circumstances(request, seen)}`;
     if (name === 'kvResolveLock')
       return checkResolved({ request: request.request, found: response, seen, property: this.property, fail });
     const { overlooked } = this.context;
@@ -184,6 +186,10 @@ export class SerialCheck implements RequestObserver {
     const { region } = execute(newest, name, request);
     return `It has written nothing:\n${indented(compareDisks(diskOf(region), diskOf(newest)).join('\n'))}`;
   }
+}
+
+function describeRunning({ name, request }: Running): string {
+  return `${name}: ${describeRequest(name, request)}`;
 }
 
 /** Whether `tree` contains exactly the records in `puts`, and no others. */
@@ -224,8 +230,9 @@ function isWrongInAll(seen: readonly RegionModel[], { name, request }: Running, 
  */
 function circumstances({ others }: Running, seen: readonly RegionModel[]): string {
   const list = (region: RegionModel): string => indented(describeRecords(diskOf(region)).join('\n') || 'nothing');
+  const requests = [...new Set([...others].map(describeRunning))];
   return [
-    ...(others.size === 0 ? [] : [`At the same time, these requests ran:\n${indented([...others].join('\n'))}`]),
+    ...(others.size === 0 ? [] : [`At the same time, these requests ran:\n${indented(requests.join('\n'))}`]),
     `The region had before:\n${list(seen[0]!)}`,
     ...(seen.length === 1 ? [] : [`When the request was answered, the region had:\n${list(seen.at(-1)!)}`]),
   ].join('\n');

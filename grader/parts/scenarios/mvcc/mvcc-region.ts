@@ -9,7 +9,7 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { ModuleName, Modules } from '#harness/simulation/modules';
 import { copyMessage } from '#harness/simulation/network/copy-message';
 import { RunningHash } from '#harness/trace/hash';
-import { concatBytes, printBytes, toHex } from '#kit/bytes';
+import { concatBytes, keyId, printBytes } from '#kit/bytes';
 import { UINT64_BYTES } from '#kit/codec/uint64';
 import type { Engine, KeyRange, WriteBatch } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
@@ -250,8 +250,9 @@ function checkingLatches(store: MvccStore): MvccStore {
     <Response>(keys: readonly Uint8Array[] | undefined, request: (transaction: MvccTransaction) => Promise<Response>) =>
     async (transaction: MvccTransaction): Promise<Response> => {
       const response = await request(transaction);
-      const latched = new Set(keys?.map(toHex));
-      const unlatched = transaction.batch.find(({ key }) => !latched.has(toHex(decodeUserKey(key))));
+      if (transaction.batch.length === 0) return response;
+      const latched = new Set(keys?.map(keyId));
+      const unlatched = transaction.batch.find(({ key }) => !latched.has(keyId(decodeUserKey(key))));
       if (unlatched === undefined) return response;
       const given = keys?.map((key) => printBytes(key)).join(', ');
       const cause =

@@ -50,7 +50,7 @@ type Outcome = Pick<Expectation, 'response' | 'disk'>;
 /** A request that was sent, and its response. */
 interface Exchange {
   /** Describes the request. */
-  readonly text: string;
+  readonly text: () => string;
   readonly before: MemTree;
   /** Whether the response is the expected one. */
   isRight(): boolean;
@@ -151,7 +151,10 @@ export class CheckedRegion {
   expect(any: AnyRequest, expectation: Expectation): Promise<unknown> {
     const name = HANDLER_OF[any.kind];
     const send = (): Promise<unknown> => this.region.requests[name](any.request as never);
-    return this.expectResponse(name, any.request, describeRequest(any), send, { keys: keysOf(any), ...expectation });
+    return this.expectResponse(name, any.request, () => describeRequest(any), send, {
+      keys: keysOf(any),
+      ...expectation,
+    });
   }
 
   /**
@@ -161,7 +164,7 @@ export class CheckedRegion {
   async expectResponse(
     name: RequestName,
     request: object,
-    text: string,
+    text: () => string,
     send: () => Promise<unknown>,
     usual: Expectation,
   ): Promise<unknown> {
@@ -195,15 +198,15 @@ export class CheckedRegion {
   }
 
   /** A store sends a response some time after the handler has returned, so the next request must not change it. */
-  private checkPreviousResponse(next: string, property: Property): void {
+  private checkPreviousResponse(next: () => string, property: Property): void {
     const { previous } = this;
     if (previous === undefined) return;
     check(
       previous.isRight(),
       property,
       () =>
-        `${shortened(previous.text)}.\nThe response was right, but the next request has changed it: ` +
-        `${shortened(next)}. Each response needs objects and bytes of its own.\n` +
+        `${shortened(previous.text())}.\nThe response was right, but the next request has changed it: ` +
+        `${shortened(next())}. Each response needs objects and bytes of its own.\n` +
         compareResponses(...previous.print()),
       () => ({ unsafe: previous.isUnsafe?.() }),
     );
@@ -213,12 +216,12 @@ export class CheckedRegion {
     { text, before, isRight, print, isUnsafe }: Exchange,
     { disk, property, ofRecords = property, why, keys, deciding }: Expectation,
   ): void {
-    const what = shortened(text);
+    const what = (): string => shortened(text());
     const reason = (): string => `${why === undefined ? '' : `${why}\n`}${describeStart(before, keys, deciding)}`;
     check(
       isRight(),
       property,
-      () => `${what}.\n${compareResponses(...print())}\n${reason()}`,
+      () => `${what()}.\n${compareResponses(...print())}\n${reason()}`,
       () => ({ ...aboutResponses(...print()), unsafe: isUnsafe?.() }),
     );
     if (this.disk === disk) return;
@@ -227,7 +230,7 @@ export class CheckedRegion {
       differences.length === 0,
       ofRecords,
       () =>
-        `${what}.\nThe response is right: ${shortened(print()[0])}. The disk is not:\n` +
+        `${what()}.\nThe response is right: ${shortened(print()[0])}. The disk is not:\n` +
         `${indentedSome(differences)}\n${reason()}`,
       () => ({ ...aboutRecords(disk, this.disk, this.overlooked), unsafe: isUnsafe?.() }),
     );
@@ -236,7 +239,7 @@ export class CheckedRegion {
     check(
       needless.length === 0,
       property,
-      () => `${what}.\n${describeNeedless(needless)}\n${reason()}`,
+      () => `${what()}.\n${describeNeedless(needless)}\n${reason()}`,
       () => ({ rejects: 'answer' }),
     );
   }

@@ -34,7 +34,7 @@ export async function expectAmongPadding<Name extends RequestName>(
   const response = await region.expectResponse(
     name,
     request,
-    describeRequest(name, request),
+    () => describeRequest(name, request),
     () => sendWithWriteBeforeLatches(region, name, request, meanwhile),
     {
       ...expected,
