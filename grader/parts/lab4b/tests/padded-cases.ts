@@ -85,7 +85,7 @@ async function expectEachObstacleReported(
       property: 'write conflicts',
       ...(areLate && {
         meanwhile: recordsOfKeys(obstacles),
-        why: 'Other requests wrote these locks and records just before the prewrite got its latches.',
+        why: 'Other requests locked or wrote some of the keys just before the prewrite got its latches.',
       }),
     });
     const named = (response as PrewriteResponse).errors.map((error) => (error.locked ?? error.conflict)?.key);
@@ -150,7 +150,7 @@ export async function commitsTheRest(context: ScenarioContext, { special, usual 
 
 /** The padding is locked and has other kinds of locks among it. Each record must have the kind of its own lock. */
 export async function commitsEachKindOfMany(context: ScenarioContext): Promise<void> {
-  const keys = paddedKeys([OWN_PUT, OWN_OLD_LOCK], OWN_DELETE, padding(context, 'other keys', REQUEST_KEYS));
+  const keys = paddedKeys([OWN_PUT, OWN_OLD_LOCK], OWN_DELETE, padding(context, 'keys', REQUEST_KEYS));
   const region = await CheckedRegion.start(context, recordsOfKeys(keys));
   await expectAmongPadding(region, 'kvCommit', commitOfKeys(keys), {
     keys,

@@ -223,7 +223,8 @@ async function someKeysFail(context: ScenarioContext): Promise<void> {
 }
 
 async function manyKeysFail(context: ScenarioContext): Promise<void> {
-  const names = MANY_KEYS.slice(0, padding(context, 'keys', REQUEST_KEYS));
+  // The next case has a size of the same name, so that shrinking reduces both at once.
+  const names = MANY_KEYS.slice(0, padding(context, 'other keys', REQUEST_KEYS));
   const rollbacks = names.map((key) => rolledBack(key, 9n));
   const many = await CheckedRegion.start(context, rollbacks);
   const conflicts = names.map((key) => conflict(key, 7n, 9n));

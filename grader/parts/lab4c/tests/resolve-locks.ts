@@ -12,6 +12,7 @@ import {
   locksOf,
   valuesOf,
 } from '#grader/parts/scenarios/mvcc/extreme-data';
+import { PADDED_EVENTS_MAX } from '#grader/parts/scenarios/mvcc/real-sizes';
 import {
   MANY_KEYS,
   committed,
@@ -72,6 +73,7 @@ export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
     'Other transactions keep their locks',
   points: 2,
   settings: [EXTREME_KEYS, ALL_FIELDS, PADDING, CLUSTER_INPUTS],
+  maxEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'resolving-locks',

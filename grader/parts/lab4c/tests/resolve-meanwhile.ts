@@ -3,7 +3,7 @@
  * Method: run a second request after the resolve request has read the locks, and before it acquires the latches.
  */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { RESOLVED_LOCKS } from '#grader/parts/scenarios/mvcc/real-sizes';
+import { PADDED_EVENTS_MAX, RESOLVED_LOCKS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import {
   committed,
   committedPut,
@@ -29,6 +29,7 @@ export const resolveMeanwhile = gradedTest('lab4c', 'resolve-meanwhile', {
   title: 'kvResolveLock does not change a key that another request has just resolved. A new lock on that key stays',
   points: 2,
   settings: [paddingUpTo(RESOLVED_LOCKS)],
+  maxEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'between-reading-and-latching',

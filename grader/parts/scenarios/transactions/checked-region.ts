@@ -52,6 +52,8 @@ interface Exchange {
   /** Describes the request. */
   readonly text: () => string;
   readonly before: MemTree;
+  /** The disk when the request got its latches. It is `before`, unless the test has written in between. */
+  readonly latched: MemTree;
   /** Whether the response is the expected one. */
   isRight(): boolean;
   print(): [expected: string, found: string];
@@ -184,6 +186,7 @@ export class CheckedRegion {
     const exchange: Exchange = {
       text,
       before,
+      latched,
       isRight: () => sameResponse(name, expectation.response, found, overlooked),
       print: () => printResponses(name, expectation.response, found),
       isUnsafe() {
@@ -213,11 +216,13 @@ export class CheckedRegion {
   }
 
   private checkExchange(
-    { text, before, isRight, print, isUnsafe }: Exchange,
+    { text, before, latched, isRight, print, isUnsafe }: Exchange,
     { disk, property, ofRecords = property, why, keys, deciding }: Expectation,
   ): void {
     const what = (): string => shortened(text());
-    const reason = (): string => `${why === undefined ? '' : `${why}\n`}${describeStart(before, keys, deciding)}`;
+    const when = latched === before ? 'When the request was sent' : 'When the request got its latches';
+    const reason = (): string =>
+      `${why === undefined ? '' : `${why}\n`}${describeStart(when, latched, keys, deciding)}`;
     check(
       isRight(),
       property,
@@ -249,11 +254,16 @@ export class CheckedRegion {
  * Describes the records that a request has met: those of `keys`, or else all.
  * @param deciding these records come first, because a screen may have room for only one
  */
-function describeStart(disk: MemTree, keys: readonly Uint8Array[] | undefined, deciding: WriteBatch = []): string {
+function describeStart(
+  when: string,
+  disk: MemTree,
+  keys: readonly Uint8Array[] | undefined,
+  deciding: WriteBatch = [],
+): string {
   const all = keys === undefined ? describeRecords(disk) : keys.flatMap((key) => describeRecordsOf(disk, key));
   const records = [...new Set([...describeRecords(MemTree.empty().apply(deciding)), ...all])];
   const itsKeys = keys?.length === 1 ? 'its key' : 'its keys';
-  const start = `When the request was sent, ${keys === undefined ? 'the region' : itsKeys} had`;
+  const start = `${when}, ${keys === undefined ? 'the region' : itsKeys} had`;
   return records.length === 0 ? `${start} no lock and no record.` : `${start}:\n${indentedSome(records)}`;
 }
 
