@@ -50,9 +50,9 @@ export async function readsEveryKey(context: ScenarioContext, changesOf: Changes
 
 /** While another transaction has locked the last key, nothing may be written. Only puts may store their values. */
 export async function prewritesEveryKey(context: ScenarioContext, changesOf: ChangesOf): Promise<void> {
-  // Deletes take half the time of puts.
-  const changes = changesOf(context).map((change, i) =>
-    i < FIRST_CHANGES ? change : { ...change, kind: WriteKind.Delete },
+  // Deletes take half the time of puts. The last keys are puts again, so that late values are stored too.
+  const changes = changesOf(context).map((change, i, { length }) =>
+    i < FIRST_CHANGES || i >= length - FEW_CHANGES ? change : { ...change, kind: WriteKind.Delete },
   );
   const last = changes.at(-1)!;
   const lock = lockFor(changes, last, EARLIER);
@@ -62,10 +62,12 @@ export async function prewritesEveryKey(context: ScenarioContext, changesOf: Cha
     key,
     value,
   }));
-  const request = prewriteOf(START, mutations, { primary: last.key, ttlMs: TTL_MS });
-  await region.expectPrewriteRefused(request, [locked(last.key, lock)], 'all or nothing');
+  const options = { primary: last.key, ttlMs: TTL_MS };
+  // The refused request has the large values. padded-cases.ts has those with many keys.
+  const refused = prewriteOf(START, [...mutations.slice(0, -1).slice(0, FIRST_CHANGES), mutations.at(-1)!], options);
+  await region.expectPrewriteRefused(refused, [locked(last.key, lock)], 'all or nothing');
   await region.write([unlocked(last.key)]);
-  await region.expectPrewrite(request, [...locksOf(changes), ...valuesOf(changes)]);
+  await region.expectPrewrite(prewriteOf(START, mutations, options), [...locksOf(changes), ...valuesOf(changes)]);
 }
 
 /** At first, another transaction has locked the last key, so the commit must fail with `abort` or `retryable`. */

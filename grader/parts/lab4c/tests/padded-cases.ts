@@ -21,6 +21,7 @@ import {
   commitsOfKeys,
   followedBy,
   idleHistory,
+  keysIn,
   paddedKeys,
   recordsOfKeys,
   rollbacksOfKeys,
@@ -55,19 +56,26 @@ const SCANNED = new Map<KeyState, (key: Uint8Array) => KvPair[]>([
   [followedBy(OLD_VALUE, DELETED), () => []],
   [followedBy(DELETED, LATER_PUT), () => []],
   [LATER_LOCK, () => []],
+  [REWRITTEN, (key) => [pair(key, 'new')]],
 ]);
 
 /** Deleted keys do not count for the limit, so a scan passes far more of them than of other keys. */
 export async function scansAmongDeletedKeys(context: ScenarioContext): Promise<void> {
-  const keys = paddedKeys([...SCANNED.keys()], DELETED, padding(context, 'deleted keys', SCANNED_KEYS));
+  const keys = scannedKeys(DELETED, padding(context, 'deleted keys', SCANNED_KEYS));
   const pairs = keys.flatMap(({ key, state }) => SCANNED.get(state)?.(key) ?? []);
   await expectScan(context, keys, pairs);
 }
 
 export async function scansAmongValues(context: ScenarioContext): Promise<void> {
-  const keys = paddedKeys([...SCANNED.keys()], OLD_VALUE, padding(context, 'other keys', REQUEST_KEYS));
+  const keys = scannedKeys(OLD_VALUE, padding(context, 'other keys', REQUEST_KEYS));
   const pairs = keys.flatMap(({ key, state }) => SCANNED.get(state)?.(key) ?? pair(key, 'old'));
   await expectScan(context, keys, pairs);
+}
+
+/** Each of the states `SCANNED` comes before and behind the padding, which is one unbroken run. */
+function scannedKeys(usual: KeyState, count: number): PaddedKey[] {
+  const others = Array.from({ length: count }, () => usual);
+  return keysIn([...SCANNED.keys(), ...others, ...SCANNED.keys()], usual);
 }
 
 /** The limit leaves out the last pair. */

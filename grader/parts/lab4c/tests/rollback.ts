@@ -2,7 +2,8 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
 import { EACH_LOCK } from '#grader/parts/scenarios/mvcc/each-lock';
 import { extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
-import { MANY, committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
+import { PREWRITE_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
+import { committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
 import { CLUSTER_INPUTS, EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
@@ -21,7 +22,7 @@ import { rollsBackAmongPadding } from './padded-cases';
 export const rollback = gradedTest('lab4c', 'rollback', {
   title: "A rollback deletes only its own transaction's lock and value. It also writes a rollback record",
   points: 2,
-  settings: [EXTREME_KEYS, paddingUpTo(MANY), CLUSTER_INPUTS],
+  settings: [EXTREME_KEYS, paddingUpTo(PREWRITE_KEYS), CLUSTER_INPUTS],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'rollback',
@@ -34,7 +35,7 @@ export const rollback = gradedTest('lab4c', 'rollback', {
     testCase('A rollback handles each of several similar keys', anyBytes),
     testCase('A repeated rollback succeeds and changes nothing', repeated),
     testCase('A rollback handles extreme keys', rollsBackEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
-    testCase('A rollback handles many keys and large values', rollsBackEveryKey, {
+    testCase('A rollback handles thousands of keys', rollsBackEveryKey, {
       each: [manyChanges],
       onlyWith: PADDING,
     }),

@@ -37,10 +37,10 @@ export function differingRecords(
 ): Record<'missing' | 'unexpected', StoredRecord[]> {
   const counts = ({ cf, key }: StoredRecord): boolean =>
     !(overlooked.includes('garbage') && cf === 'default' && isGarbage(key, [expected, found]));
-  return {
-    missing: recordsNotIn(expected, found).filter(counts),
-    unexpected: recordsNotIn(found, expected).filter(counts),
-  };
+  const missing = recordsNotIn(expected, found);
+  // This is the usual case, and it saves half of the work on a large disk.
+  if (missing.length === 0 && expected.size === found.size) return { missing, unexpected: [] };
+  return { missing: missing.filter(counts), unexpected: recordsNotIn(found, expected).filter(counts) };
 }
 
 /** Whether none of the disks has a lock or a record that points to this key of the column family `default`. */

@@ -60,12 +60,15 @@ export const FEW_CHANGES = 20;
 /** The lengths of the large values, by position. With them, a prewrite still stays below `MAX_BATCH_BYTES`. */
 const LARGE_VALUES: Readonly<Record<number, number>> = { 30: 70_000, 40: 4_200_000 };
 
+/** The changes that are no puts, by position. They come early, so that a scan meets a long run of plain values. */
+const OTHER_KINDS: Readonly<Record<number, WriteKind>> = { 50: WriteKind.Delete, 51: WriteKind.Lock };
+
 /** The padding of the run, as puts and a few other changes. At its largest, the small values alone exceed 4 MiB. */
 export function manyChanges(context: ScenarioContext): readonly KeyChange[] {
   return Array.from({ length: padding(context, 'keys', PREWRITE_KEYS) }, (_, i) => ({
     key: numbered(i, 16),
     value: numbered(i, LARGE_VALUES[i] ?? (i < FIRST_CHANGES ? 4_000 : 820)),
-    kind: [WriteKind.Delete, WriteKind.Lock][(i + 50) % 100] ?? WriteKind.Put,
+    kind: OTHER_KINDS[i] ?? WriteKind.Put,
   }));
 }
 

@@ -76,7 +76,11 @@ export interface PaddedKey {
 export function paddedKeys(special: readonly KeyState[], usual: KeyState, count: number): PaddedKey[] {
   const [first, second = first] = special as readonly [KeyState, ...KeyState[]];
   const others = Array.from({ length: count }, () => usual);
-  const states = [usual, ...among([first, second, first], others, 'between'), ...special.slice(1), usual];
+  return keysIn([usual, ...among([first, second, first], others, 'between'), ...special.slice(1), usual], usual);
+}
+
+/** One key for each state, in ascending order. Those in the state `usual` are padding. */
+export function keysIn(states: readonly KeyState[], usual: KeyState): PaddedKey[] {
   return states.map((state, i) => ({
     key: bytesOf(`${String(i).padStart(5, '0')} ${state.name}`),
     state,

@@ -9,7 +9,7 @@ import { above } from '#harness/scenario/padding';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { lockKey } from '#kit/mvcc/keys';
 
-/** The keys of a prewrite. One-phase commit sends the largest ones. */
+/** The keys of a prewrite. One-phase commit sends the largest ones. The plain cases of all requests have as many. */
 export const PREWRITE_KEYS = above(ONE_PHASE_KEYS_MAX);
 
 /** The keys of a commit or a rollback, and the limit of a client's scan. */

@@ -1,5 +1,11 @@
 /** The page allows several responses to one prewrite. This file finds the one that a solution has chosen. */
-import { type PrewriteChecks, type RegionModel, lockOf, obstacleOf, writesOf } from '#grader/parts/scenarios/mvcc/region-model';
+import {
+  type PrewriteChecks,
+  type RegionModel,
+  lockOf,
+  obstacleOf,
+  writesOf,
+} from '#grader/parts/scenarios/mvcc/region-model';
 import type { Overlooked } from '#harness/verdict/detail';
 import { locked, writeConflict } from '#kit/mvcc/key-errors';
 import { WriteKind } from '#kit/mvcc/write';
