@@ -82,7 +82,7 @@ function matchErrors(
     return false;
   };
   if (reported.length > keys.length) return undefined;
-  return reported.keys().every((position) => match(position, new Set())) ? matched : undefined;
+  return Array.from(reported).every((_, position) => match(position, new Set())) ? matched : undefined;
 }
 
 /**
