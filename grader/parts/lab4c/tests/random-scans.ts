@@ -95,7 +95,8 @@ async function compareScan(
   const pairs: KvPair[] = [];
   for (const key of KEYS.map((name) => data.key(name)).filter((other) => compareBytes(other, startKey) >= 0)) {
     const { value, notFound, error } = await region.region.requests.kvGet({ key, version });
-    if (notFound) context.cover('a scan skipped a key');
+    // With an error, `notFound` may have any value.
+    if (notFound && error === undefined) context.cover('a scan skipped a key');
     else pairs.push({ key, value, error });
     if (error !== undefined) context.cover('a scan had a locked key');
   }
