@@ -9,7 +9,7 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { ModuleName, Modules } from '#harness/simulation/modules';
 import { copyMessage } from '#harness/simulation/network/copy-message';
 import { RunningHash } from '#harness/trace/hash';
-import { concatBytes, printBytes, toHex } from '#kit/bytes';
+import { concatBytes, keyId, printBytes } from '#kit/bytes';
 import { UINT64_BYTES } from '#kit/codec/uint64';
 import type { Engine, KeyRange, WriteBatch } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
@@ -36,6 +36,8 @@ interface RegionService extends TransactionRequests {
   readonly engine: Engine;
   /** The keys that requests can read and write. Default: all. */
   region?: Region;
+  /** The number of batches that requests have written. */
+  batches: number;
   readonly send: MvccRegion['send'];
   /**
    * Creates the `MvccStore` that handlers receive. All instances share the same latches.
@@ -154,6 +156,11 @@ export class MvccRegion {
     return new SubjectNotes(this.context.simulation, `${this.store.actor}, subject ${++this.subjects}`, name, kind);
   }
 
+  /** The number of batches that requests have written. */
+  get batches(): number {
+    return this.store.service!.batches;
+  }
+
   /** A description of each record on the disk; see `describeRecords`. */
   get records(): readonly string[] {
     return describeRecords(this.store.disk.tree);
@@ -191,6 +198,7 @@ async function boot(engine: Engine, code: NodeCode, observer: RequestObserver | 
       const write = async (batch: WriteBatch): Promise<void> => {
         for (const { cf, key } of batch) limited?.check(cf, key);
         await engine.write(batch, { sync: true });
+        service.batches++;
         wrote?.();
       };
       return Promise.resolve({ reader: limited ?? snapshot, write });
@@ -212,7 +220,7 @@ async function boot(engine: Engine, code: NodeCode, observer: RequestObserver | 
     observed?.answered(response);
     return response;
   };
-  const service: RegionService = { ...makeRequests(send), send, code, engine, newStore };
+  const service: RegionService = { ...makeRequests(send), send, code, engine, newStore, batches: 0 };
   return service;
 }
 
@@ -242,8 +250,9 @@ function checkingLatches(store: MvccStore): MvccStore {
     <Response>(keys: readonly Uint8Array[] | undefined, request: (transaction: MvccTransaction) => Promise<Response>) =>
     async (transaction: MvccTransaction): Promise<Response> => {
       const response = await request(transaction);
-      const latched = new Set(keys?.map(toHex));
-      const unlatched = transaction.batch.find(({ key }) => !latched.has(toHex(decodeUserKey(key))));
+      if (transaction.batch.length === 0) return response;
+      const latched = new Set(keys?.map(keyId));
+      const unlatched = transaction.batch.find(({ key }) => !latched.has(keyId(decodeUserKey(key))));
       if (unlatched === undefined) return response;
       const given = keys?.map((key) => printBytes(key)).join(', ');
       const cause =

@@ -50,8 +50,10 @@ type Outcome = Pick<Expectation, 'response' | 'disk'>;
 /** A request that was sent, and its response. */
 interface Exchange {
   /** Describes the request. */
-  readonly text: string;
+  readonly text: () => string;
   readonly before: MemTree;
+  /** The disk when the request got its latches. It is `before`, unless the test has written in between. */
+  readonly latched: MemTree;
   /** Whether the response is the expected one. */
   isRight(): boolean;
   print(): [expected: string, found: string];
@@ -151,7 +153,10 @@ export class CheckedRegion {
   expect(any: AnyRequest, expectation: Expectation): Promise<unknown> {
     const name = HANDLER_OF[any.kind];
     const send = (): Promise<unknown> => this.region.requests[name](any.request as never);
-    return this.expectResponse(name, any.request, describeRequest(any), send, { keys: keysOf(any), ...expectation });
+    return this.expectResponse(name, any.request, () => describeRequest(any), send, {
+      keys: keysOf(any),
+      ...expectation,
+    });
   }
 
   /**
@@ -161,7 +166,7 @@ export class CheckedRegion {
   async expectResponse(
     name: RequestName,
     request: object,
-    text: string,
+    text: () => string,
     send: () => Promise<unknown>,
     usual: Expectation,
   ): Promise<unknown> {
@@ -172,18 +177,20 @@ export class CheckedRegion {
     const isChosen = (outcome?: Outcome): boolean =>
       outcome !== undefined && sameResponse(name, outcome.response, found, overlooked);
     const isOtherPrewrite = name === 'kvPrewrite' && !isChosen(usual);
+    const latched = meanwhile.length === 0 ? before : before.apply(meanwhile);
     const other = isOtherPrewrite
-      ? allowedPrewrite(before, request as PrewriteRequest, found, overlooked)
+      ? allowedPrewrite(latched, request as PrewriteRequest, found, overlooked)
       : usual.alternative;
-    const missed = isOtherPrewrite ? missedPrewrite(before, request as PrewriteRequest, found) : undefined;
+    const missed = isOtherPrewrite ? missedPrewrite(latched, request as PrewriteRequest, found) : undefined;
     const expectation = { ...usual, ...(isChosen(other) ? other : missed) };
     const exchange: Exchange = {
       text,
       before,
+      latched,
       isRight: () => sameResponse(name, expectation.response, found, overlooked),
       print: () => printResponses(name, expectation.response, found),
       isUnsafe() {
-        const disks = { before: before.apply(meanwhile), after };
+        const disks = { before: latched, after };
         return misleadsClient(name, request, found, disks) || damagesData(name, request, disks);
       },
     };
@@ -194,30 +201,32 @@ export class CheckedRegion {
   }
 
   /** A store sends a response some time after the handler has returned, so the next request must not change it. */
-  private checkPreviousResponse(next: string, property: Property): void {
+  private checkPreviousResponse(next: () => string, property: Property): void {
     const { previous } = this;
     if (previous === undefined) return;
     check(
       previous.isRight(),
       property,
       () =>
-        `${shortened(previous.text)}.\nThe response was right, but the next request has changed it: ` +
-        `${shortened(next)}. Each response needs objects and bytes of its own.\n` +
+        `${shortened(previous.text())}.\nThe response was right, but the next request has changed it: ` +
+        `${shortened(next())}. Each response needs objects and bytes of its own.\n` +
         compareResponses(...previous.print()),
       () => ({ unsafe: previous.isUnsafe?.() }),
     );
   }
 
   private checkExchange(
-    { text, before, isRight, print, isUnsafe }: Exchange,
+    { text, before, latched, isRight, print, isUnsafe }: Exchange,
     { disk, property, ofRecords = property, why, keys, deciding }: Expectation,
   ): void {
-    const what = shortened(text);
-    const reason = (): string => `${why === undefined ? '' : `${why}\n`}${describeStart(before, keys, deciding)}`;
+    const what = (): string => shortened(text());
+    const when = latched === before ? 'When the request was sent' : 'When the request got its latches';
+    const reason = (): string =>
+      `${why === undefined ? '' : `${why}\n`}${describeStart(when, latched, keys, deciding)}`;
     check(
       isRight(),
       property,
-      () => `${what}.\n${compareResponses(...print())}\n${reason()}`,
+      () => `${what()}.\n${compareResponses(...print())}\n${reason()}`,
       () => ({ ...aboutResponses(...print()), unsafe: isUnsafe?.() }),
     );
     if (this.disk === disk) return;
@@ -226,7 +235,7 @@ export class CheckedRegion {
       differences.length === 0,
       ofRecords,
       () =>
-        `${what}.\nThe response is right: ${shortened(print()[0])}. The disk is not:\n` +
+        `${what()}.\nThe response is right: ${shortened(print()[0])}. The disk is not:\n` +
         `${indentedSome(differences)}\n${reason()}`,
       () => ({ ...aboutRecords(disk, this.disk, this.overlooked), unsafe: isUnsafe?.() }),
     );
@@ -235,7 +244,7 @@ export class CheckedRegion {
     check(
       needless.length === 0,
       property,
-      () => `${what}.\n${describeNeedless(needless)}\n${reason()}`,
+      () => `${what()}.\n${describeNeedless(needless)}\n${reason()}`,
       () => ({ rejects: 'answer' }),
     );
   }
@@ -245,11 +254,16 @@ export class CheckedRegion {
  * Describes the records that a request has met: those of `keys`, or else all.
  * @param deciding these records come first, because a screen may have room for only one
  */
-function describeStart(disk: MemTree, keys: readonly Uint8Array[] | undefined, deciding: WriteBatch = []): string {
+function describeStart(
+  when: string,
+  disk: MemTree,
+  keys: readonly Uint8Array[] | undefined,
+  deciding: WriteBatch = [],
+): string {
   const all = keys === undefined ? describeRecords(disk) : keys.flatMap((key) => describeRecordsOf(disk, key));
   const records = [...new Set([...describeRecords(MemTree.empty().apply(deciding)), ...all])];
   const itsKeys = keys?.length === 1 ? 'its key' : 'its keys';
-  const start = `When the request was sent, ${keys === undefined ? 'the region' : itsKeys} had`;
+  const start = `${when}, ${keys === undefined ? 'the region' : itsKeys} had`;
   return records.length === 0 ? `${start} no lock and no record.` : `${start}:\n${indentedSome(records)}`;
 }
 
