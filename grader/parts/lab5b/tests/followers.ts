@@ -1,15 +1,15 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { snapshot } from '#grader/parts/scenarios/raft/fake-messages';
+import { heartbeat, snapshot } from '#grader/parts/scenarios/raft/fake-messages';
 import { HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, padding } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
-import { makeMessage } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
 
 import { checkDrawnReads } from './drawn-follower-reads';
-import { ReadGroup } from './read-group';
+import { FEW_READS, ReadGroup } from './read-group';
 
 const PROPERTY = 'reads of followers';
 
@@ -18,6 +18,7 @@ export const followers = gradedTest('lab5b', 'follower-reads', {
     'A follower asks its leader for the index of a read, and answers the read when it has applied the entry ' +
     'at this index',
   points: 8,
+  settings: [PADDING],
   references: thesis('section 6.4'),
   docsAnchor: 'reads-of-followers',
   async run(context) {
@@ -34,6 +35,7 @@ export const followers = gradedTest('lab5b', 'follower-reads', {
     ])
       await context.part(part);
     await checkDrawnReads(context, PROPERTY, { hasLeases: false });
+    await context.part(farBehind);
   },
 });
 
@@ -113,16 +115,16 @@ async function withoutLeader(context: ScenarioContext): Promise<void> {
 async function snapshotFirst(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 3 });
   const { term } = group.status(1);
-  group.read(3, 'a');
-  group.takeInFlight();
+  group.readUnheard(3, 'a');
   group.slow.add(3);
-  group.step(3, snapshot({ from: 1, to: 3, term }, 20));
-  group.step(3, makeMessage(MessageType.MsgReadIndexResp, 3, { from: 1, term, index: 20, context: bytesOf('a') }));
-  const what = 'Node 3 has received a snapshot as of entry 20, and 20 as the index of its read';
+  const index = 20;
+  group.step(3, snapshot({ from: 1, to: 3, term }, index));
+  group.tellIndex(3, 'a', index);
+  const what = `Node 3 has received a snapshot as of entry ${index}, and ${index} as the index of its read`;
   group.expectWaiting(['a'], PROPERTY, `${what}. It has not installed the snapshot`);
   group.slow.delete(3);
   group.tick(3);
-  group.expectSees('a', 20, PROPERTY, `${what}. Then it has installed the snapshot`);
+  group.expectSees('a', index, PROPERTY, `${what}. Then it has installed the snapshot`);
 }
 
 /**
@@ -165,7 +167,8 @@ async function equalContexts(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 3 });
   group.read(1, 'first');
   const responses = group.answerHeartbeats();
-  for (const id of group.ids) group.read(id, `of node ${id}`, bytesOf('same'));
+  for (const id of group.ids)
+    group.readAmongOthers(id, `of node ${id}`, { context: bytesOf('same'), largest: FEW_READS });
   await group.settle();
   for (const response of responses) group.step(1, response);
   await group.settle();
@@ -176,14 +179,12 @@ async function equalContexts(context: ScenarioContext): Promise<void> {
 /** The leader's responses are reordered, so a lower read index arrives after a higher one. */
 async function lowerIndexLater(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 3 });
-  const { term, applied } = group.status(3);
-  for (const name of ['a', 'b']) group.read(3, name);
+  const { applied } = group.status(3);
+  group.read(3, 'a');
+  group.readUnheard(3, 'b');
   group.takeInFlight();
-  for (const [name, index] of [
-    ['b', applied + 1],
-    ['a', applied],
-  ] as const)
-    group.step(3, makeMessage(MessageType.MsgReadIndexResp, 3, { from: 1, term, index, context: bytesOf(name) }));
+  group.tellIndex(3, 'b', applied + 1);
+  group.tellIndex(3, 'a', applied);
   const what =
     `Node 3 has applied entry ${applied}. It receives ${applied + 1} as the index of the read "b", and then ` +
     `${applied} as that of "a"`;
@@ -192,4 +193,19 @@ async function lowerIndexLater(context: ScenarioContext): Promise<void> {
   const { index } = group.propose(1, bytesOf('new'));
   await group.run(2 * HEARTBEAT_TICKS, [1]);
   group.expectSees('b', index, PROPERTY, `${what}. Then it has applied entry ${index}`);
+}
+
+/** A read keeps its index, however far the follower is behind, and however long it takes to catch up. */
+async function farBehind(context: ScenarioContext): Promise<void> {
+  const group = await ReadGroup.led(context, { size: 3 });
+  const { term, applied } = group.status(3);
+  const index = applied + 1 + padding(context, 'missing entries');
+  group.read(3, 'a');
+  group.tellIndex(3, 'a', index);
+  for (let left = padding(context, 'heartbeats', FEW_READS); left > 0; left--)
+    group.step(3, heartbeat({ from: 1, to: 3, term }));
+  const what = `Node 3 has applied entry ${applied}, and receives ${index} as the index of a read`;
+  group.expectWaiting(['a'], PROPERTY, what);
+  group.step(3, snapshot({ from: 1, to: 3, term }, index));
+  group.expectSees('a', index, PROPERTY, `${what}. Then it has installed a snapshot as of that entry`);
 }

@@ -2,11 +2,12 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, PADDING_MAX } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
 import { checkDrawnNewLeader } from './drawn-new-leader';
-import { ReadGroup } from './read-group';
+import { FEW_READS, FEW_TICKS, ReadGroup } from './read-group';
 
 const PROPERTY = 'reads of a new leader';
 
@@ -19,6 +20,7 @@ const READERS: readonly (readonly number[])[] = [[2], [3], [2, 3], [3, 2]];
 export const newLeader = gradedTest('lab5b', 'new-leader-waits', {
   title: 'A new leader answers no read, its own or that of a follower, before the first entry of its term is committed',
   points: 8,
+  settings: [PADDING],
   references: thesis('section 6.4'),
   docsAnchor: 'a-new-leader',
   async run(context) {
@@ -40,11 +42,15 @@ async function waitsForFirstEntry(context: ScenarioContext, size: number, reader
   await group.settle();
   await group.elect(2);
   await group.run(2 * HEARTBEAT_TICKS, [2]);
+  // One case is enough for the padding, which takes time.
+  const isPadded = size === 3 && readers === READERS.at(-1);
   const names = readers.map((id) => `of node ${id}`);
   for (const [i, id] of readers.entries()) {
-    group.read(id, names[i]!);
+    if (isPadded) group.readAmongOthers(id, names[i]!, { largest: id === 2 ? PADDING_MAX : FEW_READS });
+    else group.read(id, names[i]!);
     await group.settle();
   }
+  if (isPadded) group.tickForLong(2, FEW_TICKS);
   await group.run(2 * HEARTBEAT_TICKS, [2]);
   const what =
     `Node 1 has committed entry ${index}. Node 2, the next leader of ${size} members, has the entry, and does not ` +

@@ -1,3 +1,6 @@
+import type { RaftNode } from '#cluster/raft-node';
+import { heartbeatResponse } from '#grader/parts/scenarios/raft/fake-messages';
+import { readId } from '#grader/parts/scenarios/raft/node-among-fakes';
 import {
   ELECTION_TICKS,
   type GroupOptions,
@@ -7,11 +10,13 @@ import {
 import { type MemberConfig, ScriptedMember } from '#grader/parts/scenarios/raft/scripted-member';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import type { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
-import { describeConfChange } from '#kit/raft/message';
+import { bytesOf, printBytes, toHex } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
+import { describeConfChange, makeMessage } from '#kit/raft/message';
 import { ConfChange, type Message, MessageType } from '#kit/wire/raft';
 
 /**
@@ -25,14 +30,24 @@ export interface ReadGroupOptions extends GroupOptions {
   readonly configOf?: (id: number) => Partial<MemberConfig>;
 }
 
+interface CrowdOptions {
+  readonly context?: Uint8Array;
+  /** The largest number of other reads. */
+  readonly largest?: number;
+}
+
 interface Read {
+  /** The reads that `readAmongOthers` adds have the name of the read that they surround. */
   readonly name: string;
-  /** The node that wants to read. */
-  readonly id: number;
+  readonly isPadding: boolean;
   readonly context: Uint8Array;
   /** The index up to which the node had applied the log when it was allowed to answer; `undefined` before. */
   applied: number | undefined;
 }
+
+/** Limits for padding that is expensive, or that another case already has in full. */
+export const FEW_READS = 1_100;
+export const FEW_TICKS = 2_200;
 
 /**
  * A group that reads without the log. Its nodes handle readies at once. The test decides which messages are delivered.
@@ -40,7 +55,8 @@ interface Read {
 export class ReadGroup extends ScriptedGroup {
   /** Nodes whose disks are slow: they persist and apply nothing. */
   readonly slow = new Set<number>();
-  private readonly reads: Read[] = [];
+  /** By `readId`. */
+  private readonly reads = new Map<string, Read>();
 
   static override async start(context: ScenarioContext, options: ReadGroupOptions): Promise<ReadGroup> {
     return new ReadGroup(context, await startMembers(context, options));
@@ -71,14 +87,18 @@ export class ReadGroup extends ScriptedGroup {
   }
 
   private answer(context: Uint8Array, id: number, applied: number): void {
-    const read = this.reads.find((other) => other.id === id && equalBytes(other.context, context));
-    const what = `takeReadable of node ${id} has returned the context ${printBytes(context)}`;
+    const read = this.reads.get(readId({ from: id, context }));
+    const what = (): string => `takeReadable of node ${id} has returned the context ${printBytes(context)}`;
     const where = 'Has a message lost the context of its read, or has a read of a follower stayed on the leader?';
-    check(read !== undefined, 'answers to reads', () => `${what}, but no read of this node has this context. ${where}`);
+    check(
+      read !== undefined,
+      'answers to reads',
+      () => `${what()}, but no read of this node has this context. ${where}`,
+    );
     check(
       read.applied === undefined,
       'answers to reads',
-      () => `${what} a second time. Expected that it takes the read out of reads.confirmed.`,
+      () => `${what()} a second time. Expected that it takes the read out of reads.confirmed.`,
     );
     read.applied = applied;
   }
@@ -89,8 +109,108 @@ export class ReadGroup extends ScriptedGroup {
    * @param context must be unique among the reads of this node
    */
   read(id: number, name: string, context = bytesOf(name)): void {
-    this.reads.push({ name, id, context, applied: undefined });
+    this.reads.set(readId({ from: id, context }), { name, isPadding: false, context, applied: undefined });
     this.call(id, `readIndex "${name}"`, (node) => node.readIndex(context));
+  }
+
+  /**
+   * Starts a read in the middle of the run's padding: other reads of the same node, which begin at the same moment.
+   * Every check of `name` then holds for them too. So use it only if the first of these reads begins no round, or if
+   * the checks do not depend on that.
+   */
+  readAmongOthers(id: number, name: string, { context = bytesOf(name), largest }: CrowdOptions = {}): void {
+    const others = Array.from({ length: padding(this.context, 'other reads', largest) }, (_, i) =>
+      bytesOf(`${toHex(context)} ${i}`),
+    );
+    const before = others.splice(0, others.length / 2);
+    this.readOthers(id, name, before);
+    this.read(id, name, context);
+    this.readOthers(id, name, others);
+  }
+
+  /** Starts a read of a follower among others. Their requests are dropped, and `tellIndex` fakes the answers. */
+  readUnheard(id: number, name: string): void {
+    this.together(id, () => {
+      this.readAmongOthers(id, name);
+      this.driver(id).node.takeMessages();
+    });
+  }
+
+  private readOthers(id: number, name: string, contexts: readonly Uint8Array[]): void {
+    if (contexts.length === 0) return;
+    for (const context of contexts)
+      this.reads.set(readId({ from: id, context }), { name, isPadding: true, context, applied: undefined });
+    this.repeat(id, `readIndex for ${quantity(contexts.length, 'other read')}`, contexts.length, (node, i) =>
+      node.readIndex(contexts[i]!),
+    );
+  }
+
+  /** Gives a follower the index of a read and of its padding, in fake messages of node 1. */
+  tellIndex(id: number, name: string, index: number): void {
+    const { term } = this.status(id);
+    const answers = this.named([name]).map(({ context }) =>
+      makeMessage(MessageType.MsgReadIndexResp, id, { from: 1, term, index, context }),
+    );
+    if (answers.length === 1) return this.step(id, answers[0]!);
+    const what = `node 1 sends the index ${index} for "${name}" and ${quantity(answers.length - 1, 'other read')}`;
+    this.repeat(id, what, answers.length, (node, i) => node.step(answers[i]!));
+  }
+
+  /**
+   * Lets the run's padding pass as ticks of a leader. All its messages are lost, but it stays in office, because late
+   * responses to ordinary heartbeats keep arriving.
+   */
+  tickForLong(id: number, largest?: number): void {
+    const { term, members } = this.status(id);
+    const responses = members.filter((from) => from !== id).map((from) => heartbeatResponse({ from, to: id, term }));
+    const ticks = padding(this.context, 'ticks', largest);
+    this.repeat(id, `${quantity(ticks, 'tick')}, whose messages are lost`, ticks, (node) => {
+      for (const response of responses) node.step(response);
+      node.tick();
+      node.takeMessages();
+      this.answerReads(this.driver(id));
+    });
+  }
+
+  /**
+   * Lets the run's padding pass as rounds of node 1, with one read each.
+   * @param responders the nodes that answer the heartbeats. With node 1, they are a majority
+   * @param late responses that arrive again in each round, before those of `responders`. They must confirm nothing
+   */
+  readInManyRounds(property: Property, responders: readonly number[], late: readonly Message[] = []): void {
+    const rounds = padding(this.context, 'rounds');
+    this.repeat(1, `${quantity(rounds, 'more round')}, with one read each`, rounds, (node, i) => {
+      node.readIndex(bytesOf(`round ${i}`));
+      const heartbeats = node
+        .takeMessages()
+        .filter(({ to, msgType }) => responders.includes(to) && msgType === MessageType.MsgHeartbeat);
+      for (const response of late) node.step(response);
+      const what = (): string => `Node 1 has completed ${quantity(i, 'more round')}, and begins another read`;
+      check(
+        node.takeReadable().length === 0,
+        property,
+        () => `${what()}. Expected that it waits for responses to new heartbeats, found an answer.`,
+        alwaysUnsafe,
+      );
+      for (const { to: from, term, context } of heartbeats)
+        node.step({ ...heartbeatResponse({ from, to: 1, term }), context });
+      check(
+        node.takeReadable().length > 0,
+        property,
+        () => `${what()}. A majority answers its heartbeats. Expected an answer to the read, found none.`,
+      );
+    });
+  }
+
+  /** Gives a node many inputs, which a report shows as one call. */
+  private repeat(id: number, what: string, times: number, input: (node: RaftNode, i: number) => void): void {
+    if (times === 0) return;
+    this.call(id, what, (node) => {
+      for (let i = 0; i < times; i++) {
+        input(node, i);
+        this.context.simulation.reportProgress();
+      }
+    });
   }
 
   proposeChange(leader: number, change: ConfChange): void {
@@ -112,16 +232,22 @@ export class ReadGroup extends ScriptedGroup {
    * yet.
    */
   appliedFor(name: string): number | undefined {
-    return this.reads.find((read) => read.name === name)!.applied;
+    return this.named([name]).find(({ isPadding }) => !isPadding)!.applied;
+  }
+
+  /** These reads, with their padding. */
+  private named(names: readonly string[]): readonly Read[] {
+    return [...this.reads.values()].filter(({ name }) => names.includes(name));
   }
 
   expectAnswered(names: readonly string[], property: Property, when: string): void {
-    const missing = names.filter((name) => this.appliedFor(name) === undefined);
+    const reads = this.named(names);
+    const missing = reads.filter(({ applied }) => applied === undefined);
     check(
       missing.length === 0,
       property,
       () =>
-        `${when}. Expected that the ${quoted(names)} can be answered now, found no answer to the ${quoted(missing)}.`,
+        `${when}. Expected that ${printReads(reads)} can be answered now, found no answer to ${printReads(missing)}.`,
     );
   }
 
@@ -130,32 +256,33 @@ export class ReadGroup extends ScriptedGroup {
    *   answer is unsafe: nothing proves that the node's data are new enough
    */
   expectWaiting(names: readonly string[], property: Property, when: string, safeFrom = Infinity): void {
-    const early = names.filter((name) => this.appliedFor(name) !== undefined);
+    const reads = this.named(names);
+    const early = reads.filter(({ applied }) => applied !== undefined);
     check(
       early.length === 0,
       property,
-      () => `${when}. Expected that the ${quoted(names)} must wait, found an answer to the ${quoted(early)}.`,
-      () => ({ unsafe: early.some((name) => this.appliedFor(name)! < safeFrom) }),
+      () => `${when}. Expected that ${printReads(reads)} must wait, found an answer to ${printReads(early)}.`,
+      () => ({ unsafe: early.some(({ applied }) => applied! < safeFrom) }),
     );
   }
 
   /** Checks that the read can be answered, and sees the entry at `index`. */
   expectSees(name: string, index: number, property: Property, when: string): void {
     this.expectAnswered([name], property, when);
-    const applied = this.appliedFor(name)!;
-    check(
-      applied >= index,
-      property,
-      () =>
-        `${when}. Expected that the read "${name}" is answered after entry ${index} was applied, found an answer ` +
-        `after entry ${applied}.`,
-      alwaysUnsafe,
-    );
+    this.expectSeesIfAnswered(name, index, property, when);
   }
 
   /** Checks that the read is still waiting, or sees the entry at `index`. */
   expectSeesIfAnswered(name: string, index: number, property: Property, when: string): void {
-    if (this.appliedFor(name) !== undefined) this.expectSees(name, index, property, when);
+    const stale = this.named([name]).filter(({ applied = index }) => applied < index);
+    check(
+      stale.length === 0,
+      property,
+      () =>
+        `${when}. Expected that ${printReads(stale.slice(0, 1))} is answered after entry ${index} was applied, ` +
+        `found an answer after entry ${stale[0]!.applied}.`,
+      alwaysUnsafe,
+    );
   }
 
   /** Delivers the heartbeats in flight, and returns the responses without delivering them. */
@@ -190,9 +317,13 @@ export async function startMembers(
   return members;
 }
 
-/** Formats the names of reads: `read "a"`, or `reads "a", "b"`. */
-function quoted(names: readonly string[]): string {
-  return `${names.length === 1 ? 'read' : 'reads'} ${names.map((name) => `"${name}"`).join(', ')}`;
+/** Formats reads: `the read "a"`, or `the reads "a", "b" and 40 other reads`. */
+function printReads(reads: readonly Read[]): string {
+  const names = reads.filter(({ isPadding }) => !isPadding).map(({ name }) => `"${name}"`);
+  const named = `the ${names.length === 1 ? 'read' : 'reads'} ${names.join(', ')}`;
+  const others = quantity(reads.length - names.length, 'other read');
+  if (names.length === reads.length) return named;
+  return names.length === 0 ? others : `${named} and ${others}`;
 }
 
 /**

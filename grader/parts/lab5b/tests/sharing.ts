@@ -4,12 +4,13 @@ import { HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { checkDrawnLeader } from './drawn-leader';
-import { ReadGroup } from './read-group';
+import { FEW_TICKS, ReadGroup } from './read-group';
 
 const PROPERTY = 'rounds of reads';
 
@@ -18,6 +19,7 @@ export const sharing = gradedTest('lab5b', 'rounds-of-reads', {
     'Reads that wait share a round; only responses to the heartbeats of the latest round count, once per member; ' +
     'lost heartbeats are repeated',
   points: 8,
+  settings: [PADDING],
   references: thesis('section 6.4'),
   docsAnchor: 'one-round-for-many-reads',
   async run(context) {
@@ -48,7 +50,8 @@ async function nextRound(context: ScenarioContext): Promise<void> {
   group.read(1, 'a');
   const responses = group.answerHeartbeats();
   const later = ['b', 'c', 'd', 'e'];
-  for (const name of later) group.read(1, name);
+  for (const name of later.slice(0, -1)) group.read(1, name);
+  group.readAmongOthers(1, 'e');
   for (const response of responses) group.step(1, response);
   const what = 'The reads "b" to "e" began after all nodes had answered the heartbeats for the read "a"';
   group.expectAnswered(['a'], PROPERTY, what);
@@ -77,12 +80,13 @@ async function afterFirstRound(group: ReadGroup): Promise<readonly Message[]> {
 async function earlierRound(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 5 });
   const late = await afterFirstRound(group);
+  group.readInManyRounds(PROPERTY, [2, 3], late);
   group.read(1, 'b');
   const answers = group.answerHeartbeats();
   for (const response of late) group.step(1, response);
   const what =
-    'Node 1 of 5 has begun a round for the read "b", and received the late responses of nodes 4 and 5 to the ' +
-    'round before';
+    'Node 1 of 5 has begun a round for the read "b", and received the late responses of nodes 4 and 5 to an ' +
+    'earlier round';
   group.expectWaiting(['b'], PROPERTY, what);
   for (const response of answers.slice(0, 2)) group.step(1, response);
   group.expectAnswered(['b'], PROPERTY, `${what}. Then nodes 2 and 3 answered in this round`);
@@ -152,6 +156,8 @@ async function lostHeartbeats(context: ScenarioContext): Promise<void> {
   group.isolate(1);
   group.read(1, 'a');
   await group.run(HEARTBEAT_TICKS, [1]);
+  group.tickForLong(1);
+  group.expectWaiting(['a'], PROPERTY, 'All heartbeats for a read were lost');
   group.heal();
   await group.run(HEARTBEAT_TICKS, [1]);
   group.expectAnswered(['a'], PROPERTY, 'The heartbeats for a read were lost, and the next ones arrived');
@@ -210,8 +216,9 @@ async function waitingLonger(context: ScenarioContext): Promise<void> {
   group.read(1, 'a');
   const [two, three] = group.answerHeartbeats() as [Message, Message];
   group.step(1, two);
-  group.read(1, 'b');
+  group.readAmongOthers(1, 'b');
   group.tick(1, 2 * HEARTBEAT_TICKS);
+  group.tickForLong(1, FEW_TICKS);
   group.takeInFlight();
   group.step(1, three);
   const what =
@@ -219,6 +226,8 @@ async function waitingLonger(context: ScenarioContext): Promise<void> {
     'Then the read "b" began, heartbeats were repeated, and node 3 answered the first one';
   group.expectAnswered(['a'], PROPERTY, what);
   group.expectWaiting(['b'], PROPERTY, what);
+  await group.settle();
+  group.expectAnswered(['b'], PROPERTY, `${what}. Then all messages were delivered`);
 }
 
 /** A read must not wait for uncommitted entries, even if one of them is a membership change. */

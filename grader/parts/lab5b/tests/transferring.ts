@@ -3,11 +3,13 @@ import { foundersStorage } from '#grader/parts/scenarios/raft/changes';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
 import { checkDrawnLeader } from './drawn-leader';
 import { LeaseGroup, PROMISE_MS } from './lease-group';
+import { FEW_TICKS } from './read-group';
 
 const PROPERTY = 'leases and transfers';
 
@@ -18,6 +20,7 @@ export const transferring = gradedTest('lab5b', 'leases-and-transfers', {
     'A leader transfer is not delayed by promises, and a leader that has begun one reads with rounds for the ' +
     'rest of its term',
   points: 6,
+  settings: [PADDING],
   references: thesis('section 6.4.1'),
   docsAnchor: 'leases-and-transfers',
   async run(context) {
@@ -65,6 +68,8 @@ async function lateVoteRequests(context: ScenarioContext): Promise<void> {
   const requests = group.takeInFlight(({ msgType }) => msgType === MessageType.MsgRequestVote);
   group.isolate(2);
   await group.run(ELECTION_TICKS, [1]);
+  group.tickForLong(1, FEW_TICKS);
+  group.readInManyRounds(PROPERTY, [3]);
   await group.extendLease('first');
   group.isDropped = ({ to }) => to === 1;
   for (const request of requests.filter(({ to }) => to === 3)) group.step(3, request);
