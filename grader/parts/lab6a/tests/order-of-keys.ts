@@ -16,6 +16,8 @@ import {
   OTHER_DATES,
   OTHER_NUMBERS,
   OTHER_TEXTS,
+  RARE_NUMBERS,
+  RARE_TEXTS,
   type SampleType,
   TEXTS,
   drawAscending,
@@ -73,7 +75,10 @@ export const numbersInKeys = keyTest(
   'The keys of integers, decimals and doubles sort as the numbers do, after NULL, and give the numbers back',
   8,
   { main: NUMBERS, others: OTHER_NUMBERS },
-  (keys) => keys.expectEqual({ name: 'double' }, 0, -0),
+  (keys) => {
+    keys.expectEqual({ name: 'double' }, 0, -0);
+    for (const [type, values] of RARE_NUMBERS) keys.expectAscending(type, [null, ...values]);
+  },
 );
 
 export const textsInKeys = keyTest(
@@ -86,6 +91,7 @@ export const textsInKeys = keyTest(
     const length = INDEX_BYTES_MAX / 4;
     const start = '😀'.repeat(length - 1);
     keys.expectAscending({ name: 'varchar', length }, [`${start}😀`, `${start}😁`]);
+    for (const [type, values] of RARE_TEXTS) keys.expectAscending(type, [null, ...values]);
   },
 );
 

@@ -27,8 +27,14 @@ function printText(text: string): string {
   return JSON.stringify(text).replace(/\p{C}/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
 }
 
+/** Of a wider row, only both ends are printed. */
+const PRINTED_COLUMNS_MAX = 12;
+
 export function printRow(row: readonly (Value | undefined)[]): string {
-  return `(${Array.from(row, printValue).join(', ')})`;
+  const print = (values: typeof row): string => Array.from(values, printValue).join(', ');
+  if (row.length <= PRINTED_COLUMNS_MAX) return `(${print(row)})`;
+  const half = PRINTED_COLUMNS_MAX / 2;
+  return `(${print(row.slice(0, half))}, … ${row.length - PRINTED_COLUMNS_MAX} more …, ${print(row.slice(-half))})`;
 }
 
 export function printType(type: ColumnType): string {

@@ -6,6 +6,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/parts/scenarios/draws';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { paddingUpTo } from '#harness/scenario/padding';
 import { purpose } from '#harness/simulation/choices/choices';
 import { encodeUint64 } from '#kit/codec/uint64';
 import { Decimal } from '#kit/sql/decimal';
@@ -16,11 +17,18 @@ import type { Value } from '#kit/sql/value';
 import { CheckedTable, describeChange } from './checked-table';
 import { type TableWithValues, drawTable } from './drawn-table';
 import { sampleTable } from './sample-table';
-import { changeLargeRows, changeSimilarTables } from './several-tables';
+import {
+  INDEXES_MAX,
+  changeAmongColumns,
+  changeAmongIndexes,
+  changeLargeRows,
+  changeSimilarTables,
+} from './several-tables';
 
 const CHANGES = purpose('sql: random changes');
 const FAILURES = purpose('sql: reads that fail');
 const REFERENCES = 'Shute et al., F1: A Distributed SQL Database That Scales (2013), section 3.3';
+const PADDING = paddingUpTo(INDEXES_MAX);
 const CHANGES_PER_TABLE = 40;
 const CHANGES_PER_DRAWN_TABLE = 25;
 
@@ -28,7 +36,7 @@ const VALUES: readonly (readonly Value[])[] = [
   ['a', 'ab', 'b'],
   [-1n, 0n, 1n],
   [null, new Decimal(-50n, 2), new Decimal(125n, 2)],
-  [null, '2024-02-29', '2024-12-24'],
+  [null, '2024-02-29', '0000-00-00'],
   [null, new Uint8Array(0), Uint8Array.of(7, 0)],
 ];
 const COLUMNS = {
@@ -98,6 +106,7 @@ export const randomChanges = gradedTest('lab6a', 'random-changes', {
     'After any changes, a table has exactly one entry per row and index, and no two rows with the same unique values',
   points: 10,
   seeds: 40,
+  settings: [PADDING],
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'rows-and-entries',
@@ -112,6 +121,8 @@ export const randomChanges = gradedTest('lab6a', 'random-changes', {
     // These parts have no random choices, so only some seeds run them.
     if (new Draws(context, CHANGES, 2).oneIn(12))
       for (const part of [changeSimilarTables, changeLargeRows]) await context.part(part);
+    if (context.setting(PADDING) > 0)
+      for (const part of [changeAmongIndexes, changeAmongColumns]) await context.part(part);
   },
 });
 

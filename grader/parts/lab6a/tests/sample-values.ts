@@ -3,6 +3,7 @@ import { compareBytes } from '#kit/bytes';
 import type { ColumnType } from '#kit/sql/column-type';
 import { Decimal, PRECISION_MAX, SCALE_MAX, power } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
+import { FLOAT_MAX } from '#sql/values/format-double';
 
 /** A type, and values that a column of the type can have. */
 export interface SampleType {
@@ -177,6 +178,35 @@ const ADJACENT_DAYS = [
   '9999-12-31',
 ];
 
+/**
+ * The server stores a zero in place of a month or a day, and such a date sorts before the other dates of its year or
+ * month. A calendar would take each of these for one of its neighbours here, or for no date at all.
+ */
+const PARTIAL_DATES = [
+  '0000-00-31',
+  '0000-01-00',
+  '2024-00-00',
+  '2024-00-31',
+  '2024-01-00',
+  '2024-03-00',
+  '9999-00-00',
+];
+const ZERO_DATE = '0000-00-00';
+
+/** The limits of a date, the years that `Date` reads as 1900 to 1999, and the neighbours of `PARTIAL_DATES`. */
+const WHOLE_DATES = [
+  ZERO_DATE,
+  '0000-01-01',
+  '0099-12-31',
+  '1900-01-01',
+  '1970-01-01',
+  '1999-12-31',
+  '2023-11-30',
+  '2023-12-31',
+  '2024-02-29',
+  '9999-12-31',
+];
+
 function drawDate(draws: Draws): string {
   if (draws.oneIn(3)) return draws.oneOf(ADJACENT_DAYS);
   const year = draws.oneOf([1, 999, 1000, 1999, 2024, 9999]);
@@ -199,12 +229,19 @@ function microseconds(time: string): number {
   return Math.round(((hours * 60 + minutes) * 60 + seconds) * 1e6) * (time.startsWith('-') ? -1 : 1);
 }
 
+/** The smallest and the greatest fraction of a second that a type has. */
+function fractionLimits({ scale = 0 }: ColumnType): readonly [string, string] {
+  return scale === 0 ? ['', ''] : [`.${'0'.repeat(scale)}`, `.${'9'.repeat(scale)}`];
+}
+
 function times(type: ColumnType): SampleType {
   const draw = (draws: Draws): string => {
     const time = drawClock(draws, draws.oneOf([0, 1, 9, 10, 99, 100, 838]), type.scale ?? 0);
     return draws.oneIn(2) && /[1-9]/.test(time) ? `-${time}` : time;
   };
-  return { type, draw, compare: (left: string, right: string) => microseconds(left) - microseconds(right) };
+  const [zero, last] = fractionLimits(type);
+  const edgeCases = [`-838:59:59${last}`, `00:00:00${zero}`, `838:59:59${last}`];
+  return { type, draw, edgeCases, compare: (left: string, right: string) => microseconds(left) - microseconds(right) };
 }
 
 function datetimes(type: ColumnType): SampleType {
@@ -212,7 +249,11 @@ function datetimes(type: ColumnType): SampleType {
     const date = draws.oneIn(2) ? '2024-02-29' : drawDate(draws);
     return `${date} ${drawClock(draws, draws.oneOf([0, 9, 10, 23]), type.scale ?? 0)}`;
   };
-  return { type, draw, compare: compareTexts };
+  const [zero, last] = fractionLimits(type);
+  // Of the dates with a zero, a TIMESTAMP can have only the zero date.
+  const dates = type.name === 'timestamp' ? [ZERO_DATE, '9999-12-31'] : [...WHOLE_DATES, ...PARTIAL_DATES];
+  const edgeCases = dates.flatMap((date) => [`${date} 00:00:00${zero}`, `${date} 23:59:59${last}`]);
+  return { type, draw, edgeCases, compare: compareTexts };
 }
 
 const DOUBLE: SampleType = {
@@ -221,7 +262,12 @@ const DOUBLE: SampleType = {
   edgeCases: CLOSE_DOUBLES,
   compare: compareNumbers,
 };
-const FLOAT: SampleType = { type: { name: 'float' }, draw: drawFloat, compare: compareNumbers };
+const FLOAT: SampleType = {
+  type: { name: 'float' },
+  draw: drawFloat,
+  edgeCases: [-FLOAT_MAX, FLOAT_MAX],
+  compare: compareNumbers,
+};
 
 export const NUMBERS: readonly SampleType[] = [
   ...integersOf('bigint', 64n),
@@ -267,7 +313,7 @@ export const OTHER_TEXTS: readonly SampleType[] = [
 ];
 
 export const DATES: readonly SampleType[] = [
-  { type: { name: 'date' }, draw: drawDate, compare: compareTexts },
+  { type: { name: 'date' }, draw: drawDate, edgeCases: [...WHOLE_DATES, ...PARTIAL_DATES], compare: compareTexts },
   datetimes({ name: 'datetime', scale: 3 }),
   datetimes({ name: 'datetime', scale: 6 }),
   datetimes({ name: 'timestamp' }),
@@ -281,6 +327,27 @@ export const OTHER_DATES: readonly SampleType[] = [0, 1, 2, 3, 4, 5, 6].flatMap(
   datetimes({ name: 'datetime', scale }),
   datetimes({ name: 'timestamp', scale }),
 ]);
+
+/** A type, and some of its values in ascending order. */
+export type OrderedValues = readonly [ColumnType, readonly Value[]];
+
+/** Rare numeric types, and types with fields that have no effect on a key. */
+export const RARE_NUMBERS: readonly OrderedValues[] = [
+  [{ name: 'year' }, [0n, 1901n, 2027n, 2028n, 2155n]],
+  [{ name: 'bit', length: 1, isUnsigned: true }, [0n, 1n]],
+  [{ name: 'bit', length: 64, isUnsigned: true }, [0n, 255n, 256n, 2n ** 63n, 2n ** 64n - 1n]],
+  [{ name: 'int', length: 1 }, [-(2n ** 31n), -1n, 10n, 2n ** 31n - 1n]],
+  [{ name: 'double', precision: 7, scale: 2 }, [-99_999.99, -0.01, 0, 0.01, 99_999.99]],
+];
+
+/** Rare types of texts. Their keys sort by code points, like those of all texts. */
+export const RARE_TEXTS: readonly OrderedValues[] = [
+  // `INSERT IGNORE` stores the empty text in an ENUM, although it is no member.
+  [{ name: 'enum', members: ['small', 'large'] }, ['', 'large', 'small']],
+  [{ name: 'set', members: ['b', 'a'] }, ['', 'a', 'b', 'b,a']],
+  // With a collation, the server passes a sort key in place of the text, and that can be longer than the column.
+  [{ name: 'varchar', length: 1, collation: 'utf8mb4_unicode_ci' }, ['s', 'ss', 'sssssa', 'sssssb']],
+];
 
 /** Draws distinct values of a type in ascending order, preceded by NULL. */
 export function drawAscending(

@@ -7,6 +7,7 @@ import { Draws } from '#grader/parts/scenarios/draws';
 import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, among, padding } from '#harness/scenario/padding';
 import { purpose } from '#harness/simulation/choices/choices';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { copyBytes, equalBytes } from '#kit/bytes';
@@ -17,7 +18,6 @@ import { copyOfValue } from './copy-values';
 import { isSameValue, printRow, printValue } from './print-values';
 import { loadRowCode } from './row-code';
 import { BINARY_LIMITS, DATES, NUMBERS, TEXTS } from './sample-values';
-import { LARGE_BYTES } from './several-tables';
 
 const ROWS = purpose('sql: stored rows');
 const SAMPLES = [...NUMBERS, ...TEXTS, ...DATES];
@@ -29,6 +29,7 @@ export const storedRows = gradedTest('lab6a', 'stored-rows', {
   points: 8,
   seeds: 20,
   recordsName: true,
+  settings: [PADDING],
   references: 'Shute et al., F1: A Distributed SQL Database That Scales (2013), section 3.3',
   docsAnchor: 'stored-rows',
   async run(context) {
@@ -37,8 +38,8 @@ export const storedRows = gradedTest('lab6a', 'stored-rows', {
     const wide = drawRow(draws, draws.oneOf([33, 65, 300]));
     const long = [...longValues(draws.oneOf(LENGTHS)), ...longValues(draws.oneOf(LENGTHS))];
     for (const row of [...SPECIAL, ...drawn, wide, long]) await context.part((part) => expectSame(part, row));
-    // The largest values are slow, so only some seeds have them.
-    if (draws.oneIn(8)) await context.part((part) => expectSame(part, longValues(LARGE_BYTES)));
+    await context.part((part) => expectSame(part, [...longValues(largeLength(part)), 7n]));
+    await context.part((part) => expectSame(part, edgeCasesAmongColumns(part)));
   },
 });
 
@@ -65,6 +66,24 @@ const LENGTHS = [127, 128, 255, 256, 16_384, 32_768, 65_536];
 
 function longValues(length: number): Columns {
   return [new Uint8Array(length).fill(0xfe), 'é'.repeat(length >> 1) + 'x'.repeat(length & 1)];
+}
+
+/** Up to 4 MiB and a little more. With 16 MiB, code that collects bytes in an array of numbers needs too much memory. */
+function largeLength(context: ScenarioContext): number {
+  return 256 * padding(context, 'blocks of 256 bytes');
+}
+
+/** The edge cases of all types, among other columns. Nothing limits the number of columns that a table gains. */
+function edgeCasesAmongColumns(context: ScenarioContext): Columns {
+  const others = Array.from(
+    { length: padding(context, 'other columns') },
+    (_, i) => [BigInt(i), null, undefined][i % 3],
+  );
+  return among<Value | undefined>(
+    SAMPLES.flatMap(({ edgeCases = [] }) => edgeCases),
+    others,
+    'around',
+  );
 }
 
 function drawRow(draws: Draws, length = draws.between(1, 12)): Columns {

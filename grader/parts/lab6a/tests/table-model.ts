@@ -7,7 +7,7 @@ import type { Index, Table } from '#kit/sql/table';
 import type { Row } from '#kit/sql/value';
 import { contains, rangeOfPrefix } from '#kit/store/key-range';
 
-import { printRow } from './print-values';
+import { printRow, printValue } from './print-values';
 import type { RowCode } from './row-code';
 
 /** A brute-force model of a table: only its rows, without indexes. */
@@ -102,6 +102,6 @@ function hasNull({ columns }: Index, row: Row): boolean {
 
 /** Whether two rows have equal values in an index. As in SQL, NULL equals nothing. */
 function areEqual(index: Index, left: Row, right: Row): boolean {
-  const valuesOf = (row: Row): string => printRow(index.columns.map((id) => row[id]));
+  const valuesOf = (row: Row): string => index.columns.map((id) => printValue(row[id])).join();
   return !hasNull(index, left) && valuesOf(left) === valuesOf(right);
 }
