@@ -5,8 +5,10 @@ import { thesis } from '#grader/parts/scenarios/references';
 import { forgetsVote } from '#harness/checkers/raft/harm';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, padding } from '#harness/scenario/padding';
 import { equalBytes, printBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
+import { contextOf } from '#kit/raft/context';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { checkDrawnInputs } from './drawn-inputs';
@@ -41,6 +43,7 @@ export const answering = gradedTest('lab5a', 'answer-pre-votes', {
     'A node agrees to an election in a later term of a node whose log is up to date; ' +
     'the answer changes nothing and promises nothing',
   points: 8,
+  settings: [PADDING],
   references: thesis('section 9.6'),
   docsAnchor: 'answering',
   async run(context) {
@@ -116,6 +119,12 @@ async function severalAgreements(context: ScenarioContext): Promise<void> {
     size: 5,
     storage: () => storageWith(LOG, { term: TERM, vote: 2 }),
   });
+  const questions = padding(context, 'earlier questions');
+  group.repeat(1, `node 3 asks ${quantity(questions, 'time')} for term ${TERM + 1}`, questions, (node, round) =>
+    node.step(preVote({ from: 3, to: 1, term: TERM + 1 }, { index: 3, logTerm: 4 }, contextOf(round))),
+  );
+  // A node that was away for long can be many terms and entries behind.
+  if (questions > 0) expectAnswer(group, 3, { term: TERM + 1 + questions, log: [3 + questions, 4], agrees: true });
   for (const from of [3, 4, 5, 3]) expectAnswer(group, from, { term: TERM + 1, log: [3, 4], agrees: true });
 }
 

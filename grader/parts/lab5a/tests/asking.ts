@@ -5,6 +5,7 @@ import { thesis } from '#grader/parts/scenarios/references';
 import { forgetsVote } from '#harness/checkers/raft/harm';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
@@ -18,11 +19,13 @@ export const asking = gradedTest('lab5a', 'ask-first', {
     'A node asks before it campaigns: an election starts only when a majority agrees, and questions change ' +
     'neither term nor vote',
   points: 8,
+  settings: [PADDING],
   references: thesis('section 9.6'),
   docsAnchor: 'asking',
   async run(context) {
     for (const part of [asksOthers, forgetsLeader, campaignsWithMajority, alone, asksAgain, candidateAsksAgain, onTime])
       await context.part(part);
+    await context.part(asksForLong);
   },
 });
 
@@ -201,4 +204,19 @@ async function onTime(context: ScenarioContext): Promise<void> {
       }
     }
   }
+}
+
+/** A node neither gives up asking nor campaigns unasked, however long nobody answers, and it does not slow down. */
+async function asksForLong(context: ScenarioContext): Promise<void> {
+  const group = await PreVoteGroup.start(context, { size: 3 });
+  const what = `Nobody has answered node 1 for ${quantity(group.tickForLong(1), 'tick')}`;
+  const [request] = ofType(group.tickUntilItSends(1), MessageType.MsgPreVote);
+  group.expect(1, { role: 'follower', term: 0 }, PROPERTY, what);
+  check(
+    request !== undefined,
+    PROPERTY,
+    () => `${what}. Expected that it asks again within ${2 * ELECTION_TICKS} ticks, found no MsgPreVote.`,
+  );
+  group.step(1, yesTo(request));
+  group.expect(1, { role: 'candidate', term: 1 }, PROPERTY, `${what}. Then it asked again, and node 2 agreed`);
 }

@@ -5,6 +5,7 @@ import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
@@ -16,6 +17,7 @@ const PROPERTY = 'rounds of pre-votes';
 export const counting = gradedTest('lab5a', 'count-answers', {
   title: 'Only a yes of the latest round counts, once per member, and no answer after the node has heard from a leader',
   points: 8,
+  settings: [PADDING],
   references: thesis('section 9.6'),
   docsAnchor: 'counting-answers',
   async run(context) {
@@ -73,9 +75,15 @@ async function earlierRound(context: ScenarioContext): Promise<void> {
   const group = await PreVoteGroup.start(context, { size: 5 });
   const [two, three] = ask(group) as [Message, Message];
   group.step(1, yesTo(two));
-  const [, , four, five] = ask(group) as [Message, Message, Message, Message];
-  const what =
-    'Node 1 of 5 asks for the second time. Nodes 2 and 3 agreed to its first question, and node 4 to the second';
+  let latest = ask(group);
+  const { term } = group.status(1);
+  if (group.tickForLong(1, [yesTo(three), yesTo(two)]) > 0) {
+    const arrived = 'Nodes 2 and 3 of 5 agreed to the first question of node 1, and that arrived in each later round';
+    group.expect(1, { role: 'follower', term }, PROPERTY, arrived);
+    latest = ask(group);
+  }
+  const [, , four, five] = latest as [Message, Message, Message, Message];
+  const what = 'Node 1 of 5 asks again. Nodes 2 and 3 agreed to its first question, and node 4 to the latest';
   expectStillAsking(group, [yesTo(three), yesTo(two), yesTo(four)], what, yesTo(five));
 }
 

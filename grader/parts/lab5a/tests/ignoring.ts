@@ -1,9 +1,10 @@
 import { gradedTest } from '#grader/catalogue/define-test';
-import { heartbeatResponse, possibleEnd, voteRequest } from '#grader/parts/scenarios/raft/fake-messages';
+import { heartbeat, heartbeatResponse, possibleEnd, voteRequest } from '#grader/parts/scenarios/raft/fake-messages';
 import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, padding } from '#harness/scenario/padding';
 import { quantity } from '#kit/quantity';
 import { messageName } from '#kit/raft/message';
 import type { Message } from '#kit/wire/raft';
@@ -18,11 +19,13 @@ export const ignoring = gradedTest('lab5a', 'ignore-requests', {
     'A leader, and a node that hears from one, ignore vote requests and pre-votes; ' +
     'a node without a leader answers them',
   points: 8,
+  settings: [PADDING],
   references: thesis('section 4.2.3'),
   docsAnchor: 'ignored-requests',
   async run(context) {
     for (const part of [whileThereIsALeader, leaderForALongTime, silentLeader, noLeader]) await context.part(part);
     await checkDrawnInputs(context, 'ignoring');
+    for (const id of [1, 2]) await context.part(() => askedForLong(context, id));
   },
 });
 
@@ -68,6 +71,27 @@ async function leaderForALongTime(context: ScenarioContext): Promise<void> {
     group.takeInFlight();
     expectIgnored(group, 3, 1, `Node 1 has led for ${quantity(ticks + 1, 'more tick')}`);
   }
+}
+
+/** Node 3 cannot hear the leader, and keeps asking the leader or a follower. Neither may give in at some time. */
+async function askedForLong(context: ScenarioContext, to: number): Promise<void> {
+  const group = await PreVoteGroup.led(context, GROUP);
+  const { role, term } = group.status(to);
+  const signOfLife = to === 1 ? heartbeatResponse({ from: 2, to, term }) : heartbeat({ from: 1, to, term });
+  const asked = requests(group, 3, to);
+  const ticks = padding(context, 'ticks with requests');
+  const what = (count: number): string =>
+    `Node ${to}, a ${role}, has heard from node ${signOfLife.from} for ${quantity(count, 'tick')}, and got a ` +
+    'request of node 3 after each';
+  group.repeat(to, `${quantity(ticks, 'tick')}, each with a request of node 3`, ticks, (node, i) => {
+    node.tick();
+    node.step(signOfLife);
+    node.takeMessages();
+    node.step(asked[i % asked.length]!);
+    const { length } = withoutRefusals(node.takeMessages(), term);
+    check(length === 0, PROPERTY, () => `${what(i + 1)}. Expected no response, found ${length}.`);
+  });
+  group.expect(to, { role, term, leader: 1 }, PROPERTY, what(ticks));
 }
 
 async function silentLeader(context: ScenarioContext): Promise<void> {

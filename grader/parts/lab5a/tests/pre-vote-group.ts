@@ -1,3 +1,4 @@
+import type { RaftNode } from '#cluster/raft-node';
 import { addNode } from '#grader/parts/scenarios/raft/changes';
 import {
   ELECTION_TICKS,
@@ -8,7 +9,9 @@ import {
 import { ScriptedMember } from '#grader/parts/scenarios/raft/scripted-member';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
+import { quantity } from '#kit/quantity';
 import { describeConfChange, makeEntry, makeMessage } from '#kit/raft/message';
 import type { RaftStatus } from '#kit/raft/state';
 import { MemoryRaftStorage } from '#kit/raft/storage';
@@ -60,6 +63,33 @@ export class PreVoteGroup extends ScriptedGroup {
   tickUntilItSends(id: number): readonly Message[] {
     for (let ticks = 0; ticks < 2 * ELECTION_TICKS && this.inFlight.length === 0; ticks++) this.tick(id);
     return this.takeInFlight().toSorted((left, right) => left.to - right.to);
+  }
+
+  /** Gives a node many inputs, which a report shows as one call. The messages that it sends meanwhile are lost. */
+  repeat(id: number, what: string, times: number, input: (node: RaftNode, i: number) => void): void {
+    if (times === 0) return;
+    this.call(id, what, (node) => {
+      for (let i = 0; i < times; i++) {
+        input(node, i);
+        node.takeMessages();
+        this.context.simulation.reportProgress();
+      }
+    });
+  }
+
+  /**
+   * Lets the run's padding pass as ticks of a node that is cut off.
+   * @param late answers to an earlier round, which arrive again after each tick
+   * @returns the number of ticks
+   */
+  tickForLong(id: number, late: readonly Message[] = []): number {
+    const ticks = padding(this.context, 'silent ticks');
+    const what = `${quantity(ticks, 'tick')}, whose messages are lost${late.length > 0 ? ', with late answers' : ''}`;
+    this.repeat(id, what, ticks, (node) => {
+      node.tick();
+      for (const answer of late) node.step(answer);
+    });
+    return ticks;
   }
 
   learnCommitted(id: number, entry: CommittedEntry): void {
