@@ -3,6 +3,7 @@ import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/sc
 import { paper } from '#grader/parts/scenarios/references';
 import { check, checkData, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import { describeConfChangeV2 } from '#kit/raft/message';
@@ -12,6 +13,7 @@ import { checkDrawnFollower } from './drawn-follower';
 import { checkDrawnChanges } from './drawn-leader';
 import { LEAVE, add, changeOf, learn, remove } from './joint-changes';
 import { JointGroup, REPLACING, confStateOf } from './joint-group';
+import { changesWithSilentMembers } from './long-logs';
 
 const PROPERTY = 'joint changes';
 const BEFORE = confStateOf({ voters: [1, 2, 3] });
@@ -23,6 +25,7 @@ export const enteringAndLeaving = gradedTest('lab5c', 'enter-and-leave', {
     'A change of several members enters a joint configuration when its entry is applied; ' +
     'the leader leaves it by itself, or waits for the host',
   points: 8,
+  settings: [PADDING],
   references: paper('section 6'),
   docsAnchor: 'entering-and-leaving',
   async run(context) {
@@ -41,6 +44,8 @@ export const enteringAndLeaving = gradedTest('lab5c', 'enter-and-leave', {
     await checkDrawnChanges(context);
     await checkDrawnFollower(context);
     await context.part(keepsProgress);
+    for (const transition of [ConfChangeTransition.Auto, ConfChangeTransition.Explicit])
+      await context.part(() => changesWithSilentMembers(context, transition));
   },
 });
 

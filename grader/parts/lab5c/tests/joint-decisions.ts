@@ -5,6 +5,7 @@ import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { paper } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
@@ -13,6 +14,7 @@ import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { checkDrawnCandidate } from './drawn-candidate';
 import { checkDrawnDecisions } from './drawn-leader';
 import { JointGroup, confStateOf } from './joint-group';
+import { changeInLongLog, commitsOfLongLog } from './long-logs';
 
 const PROPERTY = 'joint majorities';
 
@@ -33,6 +35,7 @@ export const jointDecisions = gradedTest('lab5c', 'joint-decisions', {
     'In a joint configuration, a commit, an election and a quorum check need a majority of the old voters and ' +
     'one of the new voters',
   points: 8,
+  settings: [PADDING],
   references: paper('section 6'),
   docsAnchor: 'commits-and-elections',
   async run(context) {
@@ -40,6 +43,8 @@ export const jointDecisions = gradedTest('lab5c', 'joint-decisions', {
       await context.part(part);
     await checkDrawnDecisions(context);
     await checkDrawnCandidate(context);
+    await context.part(commitsOfLongLog);
+    for (const place of ['before', 'behind'] as const) await context.part(() => changeInLongLog(context, place));
   },
 });
 
