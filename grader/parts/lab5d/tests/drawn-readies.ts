@@ -12,6 +12,7 @@ import { HEALED_WITHIN_MS } from '#grader/parts/scenarios/store/simulate-cluster
 import { type Basis, basisOf, checkPersisted } from '#harness/checkers/raft/invariants/persisted-before-sent';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { padding } from '#harness/scenario/padding';
 import { describeReady } from '#harness/trace/describe-ready';
 import { RaftDisk, type Unpersisted } from '#harness/scenario/raft/raft-disk';
 import { leavesGap, misplacesCommand } from '#harness/scenario/replicator/replicator-checks';
@@ -32,6 +33,10 @@ import { FakeStores } from './fake-stores';
 
 const EVENTS = purpose('replicators: events of one store');
 const EVENT_COUNT = 120;
+const EVENTS_AFTER_LARGE_READY = 20;
+const APPENDS_MAX = 1_100;
+const SYNC_MS_MAX = 5_500;
+const SHORT_SYNC_MS = 0.25;
 const TICK_MS = 50;
 const SHOWN = 16;
 
@@ -40,6 +45,29 @@ export async function drawnReadies(context: ScenarioContext): Promise<void> {
   const store = new DrawnStore(context, await loadCode(context), draws);
   context.describe = () => store.describe();
   for (const _ of draws.steps('events', EVENT_COUNT)) {
+    store.drawEvent();
+    await context.simulation.sleep(1);
+  }
+  await store.finish();
+}
+
+/**
+ * A sync takes very long. Meanwhile a store that was far behind receives many small appends, a large one, and a vote
+ * request, which all end up in one ready.
+ */
+export async function largeReady(context: ScenarioContext): Promise<void> {
+  const entries = padding(context, 'entries');
+  if (entries === 0) return;
+  const draws = new Draws(context, EVENTS, 1);
+  const store = new DrawnStore(context, await loadCode(context), draws);
+  context.describe = () => store.describe();
+  store.receiveAppends(1, 1);
+  await context.simulation.sleep(1);
+  store.receiveAppends(padding(context, 'appends', APPENDS_MAX), 1);
+  store.receiveAppends(1, entries);
+  store.receiveVoteRequest();
+  await store.wait(padding(context, 'milliseconds of a sync', SYNC_MS_MAX));
+  for (const _ of draws.steps('events after a large ready', EVENTS_AFTER_LARGE_READY)) {
     store.drawEvent();
     await context.simulation.sleep(1);
   }
@@ -94,6 +122,26 @@ class DrawnStore {
     this.replicator.wake();
   }
 
+  receiveAppends(count: number, entriesPerAppend: number): void {
+    for (let left = count; left > 0; left--) {
+      this.step(this.others.fromLeader(entriesPerAppend));
+      this.replicator.wake();
+    }
+  }
+
+  receiveVoteRequest(): void {
+    this.step(this.others.voteRequest());
+    this.replicator.wake();
+  }
+
+  /** Lets time pass, in which no sync ends. */
+  async wait(milliseconds: number): Promise<void> {
+    for (let leftMs = milliseconds; leftMs > 0; leftMs -= TICK_MS) {
+      await this.context.simulation.sleep(Math.min(leftMs, TICK_MS));
+      this.replicator.wake();
+    }
+  }
+
   /** Lets all syncs end. Then the disk must have the whole log, and the state machine all committed entries. */
   async finish(): Promise<void> {
     const { node, disk } = this;
@@ -102,10 +150,13 @@ class DrawnStore {
       return this.applied >= commit && disk.lastIndex === lastIndex && disk.has(lastIndex, node.termAt(lastIndex)!);
     };
     this.waiting = 0;
-    for (let elapsedMs = 0; !isDone() && elapsedMs < HEALED_WITHIN_MS; elapsedMs += TICK_MS) {
+    for (let elapsedMs = 0; !isDone() && elapsedMs < HEALED_WITHIN_MS;) {
+      // These syncs are short, because a replicator may write a large ready in many small pieces.
+      const stepMs = this.syncs.length > 0 ? SHORT_SYNC_MS : TICK_MS;
       for (const complete of this.syncs.splice(0)) complete();
       this.replicator.wake();
-      await this.context.simulation.sleep(TICK_MS);
+      await this.context.simulation.sleep(stepMs);
+      elapsedMs += stepMs;
     }
     check(isDone(), 'liveness', () => {
       const { commit, lastIndex } = node.status();
@@ -183,8 +234,8 @@ class DrawnStore {
           entries.every(({ index }, i) => index === first + i),
           'persisted before sent',
           () =>
-            `The disk of store 1 ends with entry ${lastIndex}, and persist got the entries ` +
-            `${entries.map(({ index }) => index).join(', ')}. Expected a log without gaps, with each index once.`,
+            `The disk of store 1 ends with entry ${lastIndex}, and persist got ` +
+            `${printIndexes(entries)}. Expected a log without gaps, with each index once.`,
           () => ({ unsafe: leavesGap(lastIndex, entries) }),
         );
         this.disk.persist({ entries, hardState });
@@ -211,8 +262,8 @@ class DrawnStore {
   }
 
   private apply(entries: readonly Entry[]): void {
+    if (entries.length > 0) this.note(() => `apply: ${printIndexes(entries)}`);
     for (const { index, term } of entries) {
-      this.note(() => `apply: entry ${index}`);
       check(
         index === ++this.applied,
         'order of applying',
@@ -233,4 +284,16 @@ class DrawnStore {
   private isOnMajority(index: number, term: number): boolean {
     return this.others.copiesOf(index, term) + Number(this.disk.has(index, term)) >= 2;
   }
+}
+
+/** Formats the indexes of entries, with a range for each run: `entry 3`, or `the entries 3 to 9, 12`. */
+function printIndexes(entries: readonly Entry[]): string {
+  const runs: { first: number; last: number }[] = [];
+  for (const { index } of entries) {
+    const run = runs.at(-1);
+    if (run?.last === index - 1) run.last = index;
+    else runs.push({ first: index, last: index });
+  }
+  const texts = runs.map(({ first, last }) => (first === last ? `${first}` : `${first} to ${last}`));
+  return `${entries.length === 1 ? 'entry' : 'the entries'} ${texts.join(', ')}`;
 }

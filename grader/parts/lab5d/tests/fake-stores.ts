@@ -60,24 +60,30 @@ export class FakeStores {
     });
   }
 
-  /** An append or a heartbeat of a fake leader. A new leader can replace entries that are not committed. */
-  fromLeader(): Message {
-    const isNew = this.leader.term < Math.max(1, this.node.status().term) || this.draws.oneIn(6);
+  /**
+   * An append or a heartbeat of a fake leader. A new leader can replace entries that are not committed.
+   * @param count the number of entries, of which all or all but the last are committed. Default: drawn
+   */
+  fromLeader(count?: number): Message {
+    const isNew =
+      this.leader.term < Math.max(1, this.node.status().term) || (count === undefined && this.draws.oneIn(6));
     if (isNew) this.elect();
     const { id: from, term, terms } = this.leader;
-    if (!isNew && this.draws.oneIn(5)) return makeMessage(MessageType.MsgHeartbeat, 1, { from, term });
+    if (!isNew && count === undefined && this.draws.oneIn(5))
+      return makeMessage(MessageType.MsgHeartbeat, 1, { from, term });
     const previous = { index: terms.length, logTerm: terms.at(-1) ?? 0 };
-    const entries = Array.from({ length: this.draws.between(isNew ? 1 : 0, 2) }, (): Entry => ({
+    const entries = Array.from({ length: count ?? this.draws.between(isNew ? 1 : 0, 2) }, (): Entry => ({
       entryType: EntryType.EntryNormal,
       index: terms.push(term),
       term,
       data: bytesOf(this.draws.oneOf(['', 'command'])),
     }));
     // A leader commits only entries of its own term directly.
-    if (this.draws.oneIn(2)) this.leader.commit = terms.length - (entries.length > 1 ? this.draws.below(2) : 0);
+    if (count !== undefined || this.draws.oneIn(2))
+      this.leader.commit = terms.length - (entries.length > 1 ? this.draws.below(2) : 0);
     const { commit } = this.leader;
     this.write(from, terms);
-    for (const store of OTHERS) this.write(store, terms.slice(0, commit));
+    for (const store of OTHERS) this.write(store, terms, commit);
     return makeMessage(MessageType.MsgAppend, 1, { from, term, ...previous, entries, commit });
   }
 
@@ -95,7 +101,13 @@ export class FakeStores {
     return Array.from({ length: index }, (_, i) => this.node.termAt(i + 1)!);
   }
 
-  private write(store: number, terms: readonly number[]): void {
-    for (const [i, term] of terms.entries()) this.written.add(`${store} ${i + 1} ${term}`);
+  /** A store writes the entries with these terms, up to the index `last`. */
+  private write(store: number, terms: readonly number[], last = terms.length): void {
+    for (let index = last; index > 0; index--) {
+      const entry = `${store} ${index} ${terms[index - 1]}`;
+      // A store that has an entry has had the entries before it too.
+      if (this.written.has(entry)) return;
+      this.written.add(entry);
+    }
   }
 }

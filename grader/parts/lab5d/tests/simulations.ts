@@ -3,9 +3,10 @@ import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { ALL_FAULTS, RAFT_TACTICS, UNRELIABLE, withFurtherFaults } from '#grader/parts/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 
 import { type ReplicatorSimulation, simulateReplicators } from './scenarios/simulate-replicators';
-import { drawnReadies } from './drawn-readies';
+import { drawnReadies, largeReady } from './drawn-readies';
 
 const UNTIL_MS = 2_500;
 
@@ -14,12 +15,12 @@ const FAST_NETWORK = { latencyMin: 50, latencyMax: 500 } as const;
 
 type Definition = Pick<
   SimulatedTest,
-  'title' | 'points' | 'seeds' | 'faults' | 'furtherFaults' | 'coveragePoints' | 'docsAnchor' | 'network'
+  'title' | 'points' | 'seeds' | 'faults' | 'furtherFaults' | 'coveragePoints' | 'docsAnchor' | 'network' | 'settings'
 >;
 
 interface Options extends Omit<ReplicatorSimulation, 'untilMs'> {
-  /** A scripted scenario to run after the random simulation. */
-  readonly afterwards?: (context: ScenarioContext) => Promise<void>;
+  /** Scripted scenarios to run after the random simulation. */
+  readonly afterwards?: readonly ((context: ScenarioContext) => Promise<void>)[];
 }
 
 function simulation(name: string, definition: Definition, { afterwards, ...options }: Options = {}): SimulatedTest {
@@ -31,7 +32,7 @@ function simulation(name: string, definition: Definition, { afterwards, ...optio
     async run(context) {
       const simulate = (): Promise<void> => simulateReplicators(context, { untilMs: UNTIL_MS, ...options });
       if (afterwards === undefined) return simulate();
-      for (const part of [simulate, afterwards]) await context.part(part);
+      for (const part of [simulate, ...afterwards]) await context.part(part);
     },
   });
 }
@@ -72,12 +73,13 @@ export const simulations: readonly SimulatedTest[] = [
       title: 'No acknowledged command is lost when stores crash at any moment, and their disks are slow or fail',
       points: 12,
       seeds: 20,
+      settings: [PADDING],
       faults: ['crash', 'slow disk', 'disk error'],
       network: FAST_NETWORK,
       coveragePoints: ['a store crashed', 'a node restarted'],
       docsAnchor: 'linearizability',
     },
-    { afterwards: drawnReadies },
+    { afterwards: [drawnReadies, largeReady] },
   ),
   simulation(
     'everything',
