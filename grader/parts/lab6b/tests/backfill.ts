@@ -3,6 +3,8 @@ import { awkwardKeys } from '#grader/parts/scenarios/awkward-data';
 import { Draws } from '#grader/parts/scenarios/draws';
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { f1 } from '#grader/parts/scenarios/references';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, padding } from '#harness/scenario/padding';
 import { handleOfId } from '#harness/scenario/sql/numbers-table';
 import { purpose } from '#harness/simulation/choices/choices';
 import { concatBytes } from '#kit/bytes';
@@ -15,8 +17,12 @@ const SIZES = [0, 1, 255, 256, 257, 512, 700];
 
 const WRITES = purpose('sql: writes during a backfill');
 
-/** The number of consecutive conflicts to inject. It is below 100, at which the server gives up. */
+/** The numbers of consecutive conflicts to inject. Together they are below 100, at which the server gives up. */
 const CONFLICTS = 60;
+const MORE_CONFLICTS_MAX = 39;
+
+/** Each busy row takes five batches. */
+const BUSY_ROWS_MAX = 550;
 
 function range(length: number): readonly number[] {
   return Array.from({ length }, (_, id) => id);
@@ -55,7 +61,8 @@ export const rowsThatChange = gradedTest('lab6b', 'rows-that-change', {
     'If other transactions write rows during a backfill, the index has the entries of the new rows and no ' +
     'others, also if one row is written all the time',
   points: 9,
-  seeds: 1,
+  seeds: 2,
+  settings: [PADDING],
   recordsName: true,
   references: f1('section 3'),
   docsAnchor: 'backfill',
@@ -70,7 +77,7 @@ export const rowsThatChange = gradedTest('lab6b', 'rows-that-change', {
       deletedBatch,
       lateConflict,
     ])
-      await context.part(async () => change(new BackfilledTable(await loadCode(context))));
+      await context.part(async () => change(new BackfilledTable(await loadCode(context)), context));
     for (const [i, size] of [3, 40, 300, 1_200].entries())
       await context.part(async () =>
         drawnWrites(
@@ -110,10 +117,11 @@ async function inserted(table: BackfilledTable): Promise<void> {
 }
 
 /** Two rows are so busy that each conflicts with every batch that contains it, unless the batch has only this row. */
-async function busy(table: BackfilledTable): Promise<void> {
-  table.insertOld(range(600));
+async function busy(table: BackfilledTable, context: ScenarioContext): Promise<void> {
+  const size = 600 + padding(context, 'other rows');
+  table.insertOld(range(size));
   table.meanwhile = (ids) => {
-    for (const id of [300, 598]) if (ids.includes(id) && ids.length > 1) table.write(id, 99);
+    for (const id of [300, size - 2]) if (ids.includes(id) && ids.length > 1) table.write(id, 99);
   };
   await table.backfill();
 }
@@ -122,23 +130,23 @@ async function busy(table: BackfilledTable): Promise<void> {
  * A batch must be retried even if it has only one row and conflicts many times. The conflicting transactions write that
  * row, but change neither its indexed column `v` nor its index entry.
  */
-async function repeatedConflicts(table: BackfilledTable): Promise<void> {
+async function repeatedConflicts(table: BackfilledTable, context: ScenarioContext): Promise<void> {
   const id = 0;
-  let conflicts = 0;
+  let left = CONFLICTS + padding(context, 'more conflicts', MORE_CONFLICTS_MAX);
   table.insertOld(range(20));
   table.meanwhile = (ids) => {
-    if (ids.includes(id) && conflicts++ < CONFLICTS) table.touch(id);
+    if (ids.includes(id) && left-- > 0) table.touch(id);
   };
   await table.backfill();
 }
 
 /**
- * Each of 40 rows causes four conflicts. The total exceeds the limit on consecutive conflicts, so the backfill must
+ * Each of at least 40 rows causes four conflicts. The total exceeds the limit on consecutive conflicts, so the backfill must
  * reset its count after each commit.
  */
-async function busyNeighbours(table: BackfilledTable): Promise<void> {
+async function busyNeighbours(table: BackfilledTable, context: ScenarioContext): Promise<void> {
   const conflicts = new Map<number, number>();
-  table.insertOld(range(40));
+  table.insertOld(range(40 + padding(context, 'more busy rows', BUSY_ROWS_MAX)));
   table.meanwhile = ([id]) => {
     if (id === undefined || conflicts.get(id) === 4) return;
     conflicts.set(id, (conflicts.get(id) ?? 0) + 1);

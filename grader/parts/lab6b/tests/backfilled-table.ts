@@ -159,10 +159,9 @@ export class BackfilledTable {
     return {
       scan: async ({ start, end, limit }) => {
         checkOpen('scan');
-        const inRange = snapshot.filter(
-          ({ key }) => compareBytes(key, start) >= 0 && (end === undefined || compareBytes(key, end) < 0),
-        );
-        this.lastRead = inRange.slice(0, limit);
+        const first = countBefore(snapshot, start);
+        const last = end === undefined ? snapshot.length : countBefore(snapshot, end);
+        this.lastRead = snapshot.slice(first, Math.min(last, first + limit));
         const found = this.lastRead.map(({ key, value }) => ({ key: key.slice(), value }));
         this.notes.tell(() => `a batch asks for at most ${quantity(limit, 'row')}, and gets ${found.length}`);
         return found;
@@ -245,6 +244,17 @@ export class BackfilledTable {
         'Expected that each batch begins behind the last row of the one before.',
     );
   }
+}
+
+/** A binary search, because a solution may read a large table one row at a time. */
+function countBefore(sorted: readonly KeyValue[], key: Uint8Array): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (compareBytes(sorted[middle]!.key, key) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 function checkOwnRows(rows: readonly KeyValue[]): void {

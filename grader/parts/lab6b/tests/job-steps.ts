@@ -16,6 +16,7 @@ import { type IndexJob, replaceJob, withIndexState, withTable } from '#kit/sql/s
 import { Unavailable } from '#kit/unavailable';
 
 import { INDEX, jobsIn, stateIn } from './job-rules';
+import { OUTAGES, failForLong } from './long-failures';
 import { jobsAtOnce, jobsInTurn } from './several-jobs';
 import { type BackfillFailure, type Disturbance, SharedSchema } from './shared-schema';
 
@@ -113,6 +114,7 @@ export const jobSteps = gradedTest('lab6b', 'job-steps', {
         for (const disturbance of DISTURBANCES) await disturbEachCall(code, INDEX, disturbance, failure);
       });
     for (const jobs of [jobsInTurn, jobsAtOnce]) await context.part(async (part) => jobs(await loadCode(part)));
+    for (const outage of OUTAGES) await context.part((part) => failForLong(part, outage));
   },
 });
 

@@ -95,6 +95,11 @@ export class SharedSchema {
     return this.schema;
   }
 
+  /** The node begins another attempt at its job, with a new limit for its calls. */
+  forgetCalls(): void {
+    this.calls = 0;
+  }
+
   note(sentence: string): void {
     this.history.push(sentence);
     this.notes.tell(() => sentence);

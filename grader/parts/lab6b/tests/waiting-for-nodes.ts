@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/parts/scenarios/draws';
+import { PADDING, among, padding } from '#harness/scenario/padding';
 import { frozen } from '#harness/simulation/own-data';
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { f1 } from '#grader/parts/scenarios/references';
@@ -52,7 +53,8 @@ type NodesBehind = Modules['#labs/lab6b/nodes-behind']['nodesBehind'];
 export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
   title: 'A table waits for the nodes that can still write it with an older definition, and for no others',
   points: 8,
-  seeds: 1,
+  seeds: 2,
+  settings: [PADDING],
   recordsName: true,
   references: f1('section 3'),
   docsAnchor: 'waiting-for-nodes',
@@ -67,7 +69,7 @@ export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
         .nodesBehind(...args);
     const expect = (leases: readonly SchemaLease[], nowMs: number, behind: readonly string[], lead: string): void => {
       notes.call(
-        () => `nodesBehind(table ${TABLE.id} of version ${TABLE.version}, ${JSON.stringify(leases)}, ${nowMs} ms)`,
+        () => `nodesBehind(table ${TABLE.id} of version ${TABLE.version}, ${printLeases(leases)}, ${nowMs} ms)`,
       );
       const found = nodesBehind(TABLE, leases, { nowMs, commitMs: COMMIT_MS }).map(({ node }) => node);
       notes.result(() => returns(printNodes(found)));
@@ -80,7 +82,8 @@ export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
       expect([{ ...CURRENT, ...changed }], nowMs, isBehind ? ['a'] : [], lead);
     }
     const several = CASES.slice(0, 6).map(([, changed], i) => ({ ...CURRENT, ...changed, node: 'abcdef'[i]! }));
-    expect(several, 500, ['c', 'd', 'e'], 'Of six nodes, c, d and e can write the old definition. Expected');
+    const all = among(several, harmlessLeases(padding(context, 'other leases')), 'around');
+    expect(all, 500, ['c', 'd', 'e'], `Of ${all.length} nodes, c, d and e can write the old definition. Expected`);
     const draws = new Draws(context, LEASES);
     for (const _ of draws.steps('cases', DRAWN_CASES)) checkDrawn(nodesBehind, draws);
   },
@@ -118,6 +121,16 @@ function checkDrawn(nodesBehind: NodesBehind, draws: Draws): void {
       `${leases.map((lease) => `  ${JSON.stringify(lease)}`).join('\n')}`,
     () => ({ unsafe: missesNode(behind, found) }),
   );
+}
+
+/** The leases of nodes that are up to date, and of nodes that died long ago. */
+function harmlessLeases(count: number): readonly SchemaLease[] {
+  const dead = { version: 1, expiresAtMs: 0 };
+  return Array.from({ length: count }, (_, i) => ({ ...CURRENT, ...(i % 2 === 1 && dead), node: `other ${i}` }));
+}
+
+function printLeases(leases: readonly SchemaLease[]): string {
+  return leases.length > 6 ? `${leases.length} leases` : JSON.stringify(leases);
 }
 
 function printNodes(nodes: readonly string[]): string {
