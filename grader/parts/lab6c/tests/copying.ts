@@ -3,6 +3,7 @@ import { Draws } from '#grader/parts/scenarios/draws';
 import { committed, committedPut } from '#grader/parts/scenarios/mvcc/records';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { millWheel } from '#grader/parts/scenarios/references';
+import { PADDING } from '#harness/scenario/padding';
 import { type Purpose, purpose } from '#harness/simulation/choices/choices';
 import type { ComparedValues } from '#harness/verdict/subject';
 import { compareValues } from '#harness/checkers/compare';
@@ -27,10 +28,10 @@ const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: millWheel('exactly-once del
 const TRANSACTIONS = 20;
 
 /**
- * The id of the stream of random numbers that decides whether the `longFeed` scenario runs. It is large, so that it
+ * The id of the stream of random numbers that decides whether the `severalTargets` scenario runs. It is large, so that it
  * differs from the other streams, which are numbered by round.
  */
-const LONG_FEED = 1_000_000;
+const SEVERAL_TARGETS = 1_000_000;
 const CHOICE: Purpose = purpose('changes: copying');
 const FAULTS: readonly TargetFault[] = [
   'conflict',
@@ -43,13 +44,14 @@ export const copiedOnce = gradedTest('lab6c', 'copied-once', {
   ...DEFAULTS,
   title: 'The target has each transaction of the source once and whole, also if the copier crashes at any moment',
   points: 10,
+  settings: [PADDING],
   seeds: 40,
   docsAnchor: 'copying',
   async run(context) {
     for (const part of [withoutFaults, withFaults, withAnotherCopier]) await context.part(part);
-    // These parts are slow and have no random choices, so only some seeds run them.
-    if (new Draws(context, CHOICE, LONG_FEED).oneIn(10))
-      for (const part of [longFeed, severalTargets]) await context.part(part);
+    await context.part(longFeed);
+    // This part is slow and has no random choices, so only some seeds run it.
+    if (new Draws(context, CHOICE, SEVERAL_TARGETS).oneIn(10)) await context.part(severalTargets);
   },
 });
 
@@ -70,10 +72,12 @@ async function withAnotherCopier(context: ScenarioContext): Promise<void> {
   );
 }
 
+/** One call has many transactions, and a large one. Another copier gets ahead at the start, and shortly before the end. */
 async function longFeed(context: ScenarioContext): Promise<void> {
   const { copyChanges } = (await loadCode(context)).load('#labs/lab6c/copy-changes');
-  const transactions = longHistory(12);
-  const target = new ModelTarget(transactions);
+  const transactions = longHistory(context);
+  const meetings = [1, transactions.length - 4];
+  const target = new ModelTarget(transactions, (number) => (meetings.includes(number) ? 'another copier' : undefined));
   const last = transactions.at(-1)!.commitTimestamp;
   for (const found of [
     { transactions, resolved: last },

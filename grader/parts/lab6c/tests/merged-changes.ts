@@ -2,20 +2,21 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { awkwardUserKeys } from '#grader/parts/scenarios/awkward-data';
 import { transactionsOf } from '#grader/parts/scenarios/changes/committed-changes';
 import { Draws } from '#grader/parts/scenarios/draws';
-import { MANY } from '#grader/parts/scenarios/mvcc/records';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { millWheel } from '#grader/parts/scenarios/references';
+import { PADDING, PADDING_MAX, padding } from '#harness/scenario/padding';
 import { type Purpose, purpose } from '#harness/simulation/choices/choices';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { EMPTY_BYTES } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
 import type { KeyRange } from '#kit/engine';
+import { quantity } from '#kit/quantity';
 import { contains } from '#kit/store/key-range';
 import { printTimestamp } from '#kit/timestamp';
 
 import { CheckedMerger, keys, printKeys } from './scenarios/checked-merger';
-import { change, drawFirstTimestamp, longHistory, randomHistory } from './scenarios/source-history';
+import { change, drawFirstTimestamp, longHistory, otherKeys, randomHistory } from './scenarios/source-history';
 import { twoMergers } from './several-feeds';
 
 const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: millWheel('low watermarks') };
@@ -25,10 +26,12 @@ export const oneOrder = gradedTest('lab6c', 'one-order', {
   title:
     'The changes of all regions become one sequence of whole transactions, in the order of their commit timestamps',
   points: 8,
+  settings: [PADDING],
   docsAnchor: 'one-order',
   async run(context) {
     for (const part of [wholeTransactions, orderOfNumbers, laterStart, orderOfBytes, manyChanges, twoMergers])
       await context.part(part);
+    await context.part(manyRanges);
   },
 });
 
@@ -105,21 +108,39 @@ async function orderOfBytes(context: ScenarioContext): Promise<void> {
   merger.expectTake(transactionsOf(changes), 10n, 'order of changes', why);
 }
 
+/** Many changes wait for a slow range, and then arrive a second time in an answer for all keys. */
 async function manyChanges(context: ScenarioContext): Promise<void> {
   const merger = await CheckedMerger.start(context);
-  const history = longHistory(MANY);
+  // The two kinds of padding share the limit, because a plain merger compares each change with all waiting ones.
+  const history = longHistory(context, PADDING_MAX / 2);
   const resolved = history.at(-1)!.commitTimestamp;
-  merger.add(
-    {},
-    history.flatMap(({ changes }) => changes),
-    resolved,
-  );
-  merger.expectTake(
-    history,
-    resolved,
-    'order of changes',
-    `One answer has a transaction with ${MANY} keys, and ${MANY} more transactions.`,
-  );
+  const changes = history.flatMap((transaction) => transaction.changes).reverse();
+  const early = changes.filter(({ key }) => contains(keys('', 'm'), key));
+  merger.add(keys('', 'm'), early, resolved);
+  const why = `The keys before "m" have ${quantity(early.length, 'change')}.`;
+  merger.expectTake([], 0n, 'order of changes', `${why} Nothing is known of the other keys.`);
+  merger.add({}, changes, resolved);
+  merger.expectTake(history, resolved, 'order of changes', `${why} An answer for all keys has repeated them.`);
+}
+
+/** Each answer takes time for each range, so there are fewer than the largest padding. */
+const RANGES_MAX = 550;
+
+/** Many ranges answer, each up to a timestamp of its own, and one range stays silent until the end. */
+async function manyRanges(context: ScenarioContext): Promise<void> {
+  const merger = await CheckedMerger.start(context);
+  const starts = otherKeys(padding(context, 'other ranges', RANGES_MAX));
+  const changes = [...starts, 'a'].map((key) => change(key, '1', 4n, 5n));
+  const rangeAt = (i: number): KeyRange => keys(i === 0 ? '' : starts[i]!, starts[i + 1] ?? 'a');
+  const why = `${quantity(starts.length, 'range')} before "a" answered, each with its own resolved timestamp.`;
+  for (const i of starts.keys()) {
+    merger.add(rangeAt(i), [changes[i]!], BigInt(10 + i));
+    merger.expectTake([], 0n, 'order of changes', 'Nothing is known of the keys from "a" on.');
+    context.simulation.reportProgress();
+  }
+  for (const i of starts.keys()) merger.expectResolvedIn(rangeAt(i), BigInt(10 + i), why);
+  merger.add({}, changes, 9n);
+  merger.expectTake(transactionsOf(changes), 9n, 'order of changes', `${why} Then all keys answered up to 9.`);
 }
 
 export const ranges = gradedTest('lab6c', 'ranges', {

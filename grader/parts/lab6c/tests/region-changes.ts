@@ -1,8 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
 import {
-  MANY,
-  MANY_KEYS,
   committed,
   committedPut,
   lockedBy,
@@ -16,6 +14,7 @@ import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults'
 import { percolator } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, among, padding } from '#harness/scenario/padding';
 import { quantity } from '#kit/quantity';
 import type { WriteBatch } from '#kit/engine';
 import { versionKey } from '#kit/mvcc/keys';
@@ -25,6 +24,7 @@ import { bytesOf } from '#kit/bytes';
 import { type ExpectedChange, changeAt, isSameChange } from './scenarios/compare-changes';
 import { FeedRegion } from './scenarios/feed-region';
 import { followRandomRegion } from './scenarios/random-region';
+import { otherKeys, valueToExceedPage } from './scenarios/source-history';
 import { twoRegions } from './several-feeds';
 
 const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: percolator('section 2.2') };
@@ -48,10 +48,22 @@ const HISTORY: WriteBatch = [
   ...committedPut('g', '', 31n, 32n),
 ];
 
+const CHANGES_AFTER_20 = [
+  changeAt('a', 'a2', 22n),
+  changeAt('a', 'a3', 24n),
+  changeAt('b', 'b1', 25n),
+  changeAt('c', undefined, 27n),
+  changeAt('g', '', 32n),
+];
+
+/** The limit for the second kind of padding in a case, which keeps the case fast. */
+const FEW = 1_100;
+
 export const firstChanges = gradedTest('lab6c', 'first-changes', {
   ...DEFAULTS,
   title: 'A feed begins with all changes that were committed after its start, and with no others',
   points: 8,
+  settings: [PADDING],
   docsAnchor: 'the-changes-of-a-region',
   async run(context) {
     for (const part of [history, manyKeys, largeTimestamps, anyBytes]) await context.part(part);
@@ -61,13 +73,7 @@ export const firstChanges = gradedTest('lab6c', 'first-changes', {
 async function history(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, HISTORY);
   await region.feed({ from: 20n }).expectNext({
-    changes: [
-      changeAt('a', 'a2', 22n),
-      changeAt('a', 'a3', 24n),
-      changeAt('b', 'b1', 25n),
-      changeAt('c', undefined, 27n),
-      changeAt('g', '', 32n),
-    ],
+    changes: CHANGES_AFTER_20,
     why:
       'The first call of a feed from 20. The region has versions of "a", "b", "c" and "g" after 20; ' +
       '"d" was rolled back, "e" only locked, and "f" is not committed.',
@@ -77,15 +83,28 @@ async function history(context: ScenarioContext): Promise<void> {
     .expectNext({ changes: [], why: 'The first call of a feed from 32. Nothing was committed after 32.' });
 }
 
+/** The records of `history` follow those of other keys, and the key "b" has many later records. */
 async function manyKeys(context: ScenarioContext): Promise<void> {
-  const region = await FeedRegion.start(
-    context,
-    MANY_KEYS.flatMap((key) => committedPut(key, 'x', 5n, 6n)),
-  );
-  const changes = MANY_KEYS.map((key) => changeAt(key, 'x', 6n));
-  await region
-    .feed()
-    .expectNext({ changes, why: `The first call of a feed from 0. ${quantity(MANY, 'key')} were written at 6.` });
+  const others = otherKeys(padding(context, 'other keys'));
+  const later = Array.from({ length: padding(context, 'later records of a key', FEW) }, (_, i) => BigInt(100 + 2 * i));
+  const value = valueToExceedPage(FEW);
+  const region = await FeedRegion.start(context, [
+    ...others.map((key) => committed(key, WriteKind.Delete, 33n, 34n)),
+    ...later.flatMap((start) => committedPut('b', value, start, start + 1n)),
+    ...later.map((start) => rolledBack('b', start + 2n * BigInt(FEW))),
+    ...HISTORY,
+  ]);
+  region.lastTimestamp += 4n * BigInt(FEW);
+  await region.feed({ from: 20n }).expectNext({
+    changes: [
+      ...CHANGES_AFTER_20,
+      ...later.map((start) => ({ ...changeAt('b', '', start + 1n), value })),
+      ...others.map((key) => changeAt(key, undefined, 34n)),
+    ],
+    why:
+      `The first call of a feed from 20. The region has ${quantity(others.length, 'other key')} before "a". ` +
+      `After its version of 25, "b" has ${quantity(later.length, 'later version')}, and then as many rollbacks.`,
+  });
 }
 
 async function largeTimestamps(context: ScenarioContext): Promise<void> {
@@ -130,6 +149,7 @@ export const laterChanges = gradedTest('lab6c', 'later-changes', {
   ...DEFAULTS,
   title: 'Later calls return what was committed since, however the transaction was committed',
   points: 8,
+  settings: [PADDING],
   docsAnchor: 'following',
   async run(context) {
     for (const part of [twoPhases, onePhase, oldValue, noChanges, garbage, anyBytesLater, manyChanges])
@@ -228,14 +248,31 @@ async function anyBytesLater(context: ScenarioContext): Promise<void> {
   await feed.expectNext({ changes, why: `Since the last call, transaction 110 has committed at 111. ${ANY_BYTES}` });
 }
 
+/** The records of `history` arrive among many small batches, and at the end of a large one. */
 async function manyChanges(context: ScenarioContext): Promise<void> {
-  const region = await FeedRegion.start(context);
-  const feed = region.feed();
+  // The lock keeps the first call from promising more than 20.
+  const region = await FeedRegion.start(context, [lockedBy('z', 14n)]);
+  region.lastTimestamp = 20n;
+  const feed = region.feed({ from: 20n });
   await feed.next();
   region.lastTimestamp = 120n;
-  await region.apply(...MANY_KEYS.flatMap((key) => committedPut(key, 'x', 110n, 111n)));
-  const changes = MANY_KEYS.map((key) => changeAt(key, 'x', 111n));
-  await feed.expectNext({ changes, why: `Since the last call, ${quantity(MANY, 'key')} were written at 111.` });
+  const deleted = otherKeys(padding(context, 'other batches'));
+  const written = otherKeys(padding(context, 'keys of a batch', FEW));
+  const large = written.flatMap((key) => committedPut(key, 'x', 110n, 111n));
+  const small = deleted.map((key) => [committed(key, WriteKind.Delete, 33n, 34n)]);
+  const own = HISTORY.map((operation) => [operation]);
+  await region.applyAll([...among(own.slice(0, -2), small, 'around'), [...large, ...HISTORY.slice(-2)]]);
+  await feed.expectNext({
+    changes: [
+      ...CHANGES_AFTER_20,
+      ...deleted.map((key) => changeAt(key, undefined, 34n)),
+      ...written.map((key) => changeAt(key, 'x', 111n)),
+    ],
+    why:
+      `The feed is from 20. Since the last call, the keys "a" to "g" got records, among ` +
+      `${quantity(small.length, 'other batch', 'other batches')}. The last batch has ` +
+      `${quantity(written.length, 'other key')}.`,
+  });
 }
 
 /** An upper bound for the reads per change that an efficient solution needs. */
@@ -262,7 +299,7 @@ export const fewReads = gradedTest('lab6c', 'few-reads', {
  * call must still not scan again.
  */
 async function countReads(context: ScenarioContext, lockCount: number, from: bigint): Promise<void> {
-  const keys = MANY_KEYS.slice(0, SOME);
+  const keys = otherKeys(SOME);
   const locks = keys.slice(0, lockCount).map((key) => lockedBy(key, 90n));
   locks.push(lockedBy('c', 80n));
   const region = await FeedRegion.start(context, [...keys.flatMap((key) => committedPut(key, 'x', 5n, 6n)), ...locks]);

@@ -1,8 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { printDistinctly, similarKeysUpTo } from '#grader/parts/scenarios/awkward-data';
 import {
-  MANY,
-  MANY_KEYS,
   committed,
   committedPut,
   lockedBy,
@@ -14,12 +12,15 @@ import {
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { spanner } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING, padding } from '#harness/scenario/padding';
 import { WriteKind } from '#kit/mvcc/write';
-import { printTimestamp } from '#kit/timestamp';
+import { quantity } from '#kit/quantity';
+import { composeTimestamp, printTimestamp } from '#kit/timestamp';
 
 import { changeAt } from './scenarios/compare-changes';
 import { FeedRegion, type Moment } from './scenarios/feed-region';
 import { followRandomRegion } from './scenarios/random-region';
+import { otherKeys } from './scenarios/source-history';
 import { locksOfTwoRegions } from './several-feeds';
 
 const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: spanner('section 4.1.3'), docsAnchor: 'the-resolved-timestamp' };
@@ -28,6 +29,7 @@ export const oldestLock = gradedTest('lab6c', 'oldest-lock', {
   ...DEFAULTS,
   title: 'The resolved timestamp is held back by the oldest lock, and never decreases',
   points: 10,
+  settings: [PADDING],
   async run(context) {
     for (const part of [
       earlierLocks,
@@ -44,6 +46,7 @@ export const oldestLock = gradedTest('lab6c', 'oldest-lock', {
       await context.part((part) => followRandomRegion(part, actor, { resolved: true }));
     await context.part(locksOfTwoRegions);
     await context.part(lockDuringCall);
+    await context.part(longLock);
   },
 });
 
@@ -176,15 +179,47 @@ async function similarLocks(context: ScenarioContext): Promise<void> {
   }
 }
 
+/** The oldest lock is the last of many. One feed finds them in a batch, and a later feed in its first scan. */
 async function manyLocks(context: ScenarioContext): Promise<void> {
-  const region = await FeedRegion.start(context, [...MANY_KEYS.map((key) => lockedBy(key, 60n)), lockedBy('z', 50n)]);
+  const region = await FeedRegion.start(context);
+  region.lastTimestamp = 40n;
+  const first = region.feed();
+  await first.next();
+  region.lastTimestamp = 100n;
+  const others = otherKeys(padding(context, 'other locks'));
+  await region.applyAll([[...others.map((key) => lockedBy(key, 70n)), lockedBy('y', 60n), lockedBy('z', 50n)]]);
+  const feeds = [first, region.feed()];
+  const why = `Transaction 70 has locked ${quantity(others.length, 'key')}. Then 60 has locked "y", and 50 has locked "z".`;
+  for (const feed of feeds) await feed.expectResolved(50n, why);
+  await region.apply(unlocked('z'));
+  for (const feed of feeds) await feed.expectResolved(60n, `${why} Now "z" is unlocked.`);
+  await region.applyAll([[...others.slice(0, -1).map(unlocked), unlocked('y')]]);
+  if (others.length === 0) return;
+  for (const feed of feeds) await feed.expectResolved(70n, `${why} Only the last lock of transaction 70 is left.`);
+}
+
+/** The calls take time, so there are fewer than the largest padding. */
+const CALLS_MAX = 1_100;
+const MINUTE = composeTimestamp({ physicalMs: 60_000, logical: 0 });
+
+/** A lock stays for hours, while other locks come and go. Then its transaction commits at an early timestamp. */
+async function longLock(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context, [storedValue('z', '1', 50n), lockedBy('z', 50n)]);
   const feed = region.feed();
-  await feed.expectResolved(
-    50n,
-    `Transaction 60 has locked ${MANY} keys, and transaction 50 has locked the last key, "z".`,
-  );
-  await region.apply(unlocked('z'), ...MANY_KEYS.slice(0, -1).map(unlocked));
-  await feed.expectResolved(60n, 'All keys were unlocked, except the last one of transaction 60.');
+  await feed.next();
+  const others = otherKeys(padding(context, 'calls with other locks', CALLS_MAX));
+  for (const [i, key] of others.entries()) {
+    region.lastTimestamp += MINUTE;
+    await region.apply(lockedBy(key, region.allocate()), ...others.slice(Math.max(0, i - 1), i).map(unlocked));
+    await feed.expectResolved(
+      50n,
+      `The lock of transaction 50 has stayed for ${quantity(i + 1, 'call')}, a minute apart.`,
+    );
+  }
+  await region.apply(committed('z', WriteKind.Put, 50n, 60n), unlocked('z'), ...others.slice(-1).map(unlocked));
+  const why = `After ${quantity(others.length, 'call')}, transaction 50 has committed at 60. No lock is left.`;
+  await feed.expectNext({ changes: [changeAt('z', '1', 60n)], why });
+  await region.expectPresent(feed, why);
 }
 
 export const meanwhile = gradedTest('lab6c', 'meanwhile', {

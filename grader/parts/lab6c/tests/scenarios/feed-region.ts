@@ -85,7 +85,7 @@ export class FeedRegion {
     });
     await store.start();
     const region = new FeedRegion(context, store);
-    if (records.length > 0) await region.apply(...records);
+    if (records.length > 0) await region.applyAll([records]);
     return region;
   }
 
@@ -98,18 +98,24 @@ export class FeedRegion {
   }
 
   /** The region applies a batch. */
-  async apply(...batch: WriteBatch): Promise<void> {
+  apply(...batch: WriteBatch): Promise<void> {
+    return this.applyAll([batch]);
+  }
+
+  /** The region applies these batches. To save time, they reach its engine in one write. */
+  async applyAll(batches: readonly WriteBatch[]): Promise<void> {
+    const operations = batches.flat();
     this.context.simulation.note(this.store.actor, 'call', () => ({
       what: `the region applies \`${
         listBriefly(
-          batchItems(batch).map(({ text }) => text),
+          batchItems(operations).map(({ text }) => text),
           '; ',
         ) || 'nothing'
       }\``,
       isSentence: true,
     }));
-    await this.store.service!.engine.write(batch, { sync: true });
-    this.log.push(batch);
+    await this.store.service!.engine.write(operations, { sync: true });
+    for (const batch of batches) this.log.push(batch);
   }
 
   allocate(): bigint {

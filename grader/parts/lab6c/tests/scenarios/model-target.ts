@@ -37,6 +37,8 @@ export class ModelTarget implements CopyTarget {
   copiedByOthers = 0n;
   private data = new Map<string, Version>();
   private readonly history: readonly ChangedTransaction[];
+  /** The data of the source after its first `count` transactions. */
+  private readonly source = { data: new Map<string, Version>(), count: 0 };
 
   /**
    * @param history the transactions of the source
@@ -108,8 +110,20 @@ export class ModelTarget implements CopyTarget {
    * and shows no part of a transaction.
    */
   private hadSource(data: ReadonlyMap<string, Version>, since: bigint): boolean {
-    const later = this.history.map(({ commitTimestamp }) => commitTimestamp).filter((timestamp) => timestamp > since);
-    return [since, ...later].some((timestamp) => equalValues(dataAt(this.history, timestamp), data));
+    const source = dataAt(this.history, since);
+    for (const { changes } of this.history.filter(({ commitTimestamp }) => commitTimestamp > since)) {
+      if (equalValues(source, data)) return true;
+      applyChanges(source, changes);
+    }
+    return equalValues(source, data);
+  }
+
+  /** The position never goes back, so each transaction of a long history is applied just once. */
+  private sourceAtPosition(): ReadonlyMap<string, Version> {
+    const { history, source, position } = this;
+    while (source.count < history.length && history[source.count]!.commitTimestamp <= position)
+      applyChanges(source.data, history[source.count++]!.changes);
+    return source.data;
   }
 
   private check(before: bigint): void {
@@ -123,7 +137,7 @@ export class ModelTarget implements CopyTarget {
       // The next copier would write old values over newer ones.
       alwaysUnsafe,
     );
-    const differences = differencesOf(dataAt(this.history, this.position), this.data);
+    const differences = differencesOf(this.sourceAtPosition(), this.data);
     check(
       differences.length === 0,
       'copied once',
@@ -146,12 +160,16 @@ function dataAt(history: readonly ChangedTransaction[], timestamp: bigint): Map<
   const data = new Map<string, Version>();
   for (const { commitTimestamp, changes } of history) {
     if (commitTimestamp > timestamp) break;
-    for (const { key, value } of changes) {
-      if (value === undefined) data.delete(keyId(key));
-      else data.set(keyId(key), { key, value });
-    }
+    applyChanges(data, changes);
   }
   return data;
+}
+
+function applyChanges(data: Map<string, Version>, changes: readonly Change[]): void {
+  for (const { key, value } of changes) {
+    if (value === undefined) data.delete(keyId(key));
+    else data.set(keyId(key), { key, value });
+  }
 }
 
 function differencesOf(expected: ReadonlyMap<string, Version>, found: ReadonlyMap<string, Version>): readonly string[] {

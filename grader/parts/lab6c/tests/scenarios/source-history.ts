@@ -1,7 +1,8 @@
+import { PAGE_BYTES } from '#cluster/changes/feed-session';
 import { drawKeys, drawValue } from '#grader/parts/scenarios/awkward-data';
 import { Draws } from '#grader/parts/scenarios/draws';
-import { MANY_KEYS } from '#grader/parts/scenarios/mvcc/records';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
+import { PADDING_MAX, padding } from '#harness/scenario/padding';
 import { type Purpose, purpose } from '#harness/simulation/choices/choices';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeCode } from '#harness/scenario/node-code';
@@ -68,10 +69,31 @@ export function drawFirstTimestamp(context: ScenarioContext): bigint {
   return new Draws(context, DATA, 1).oneOf([0n, LARGE]);
 }
 
-/** One transaction with many keys, and then `count` transactions with one key. */
-export function longHistory(count: number): readonly ChangedTransaction[] {
-  const later = Array.from({ length: count }, (_, i) => change('a', `${i}`, BigInt(10 + 2 * i), BigInt(11 + 2 * i)));
-  return transactionsOf([...MANY_KEYS.map((key) => change(key, 'x', 4n, 5n)), ...later]);
+/** Keys for padding, in ascending order. They sort before the keys "a" to "z" of the cases. */
+export function otherKeys(count: number): readonly string[] {
+  return Array.from({ length: count }, (_, i) => `Other ${10_000 + i}`);
+}
+
+/** A value so large that `count` of them have more bytes than a page of a real feed. */
+export function valueToExceedPage(count: number): Uint8Array {
+  return new Uint8Array(Math.ceil((1.1 * PAGE_BYTES) / count)).fill('x'.charCodeAt(0));
+}
+
+/**
+ * Many transactions on the key "a", and then one transaction with many keys, which ends by deleting "a". Each of the
+ * two has the run's padding, up to `largest`.
+ */
+export function longHistory(context: ScenarioContext, largest = PADDING_MAX): readonly ChangedTransaction[] {
+  const count = 12 + padding(context, 'other transactions', largest);
+  const small = Array.from({ length: count }, (_, i) => change('a', `${i}`, BigInt(10 + 2 * i), BigInt(11 + 2 * i)));
+  const [start, commit] = [4n, BigInt(11 + 2 * count)];
+  const value = valueToExceedPage(largest);
+  const others = otherKeys(padding(context, 'other keys', largest)).map((key) => ({
+    ...change(key, '', start, commit),
+    value,
+  }));
+  const changes = [...others, change('a', undefined, start, commit), change('x', '', start, commit)];
+  return [...transactionsOf(small), { startTimestamp: start, commitTimestamp: commit, changes }];
 }
 
 /** Loads the solution's modules, without a disk. */
