@@ -128,7 +128,7 @@ async function readsDuringRound(context: ScenarioContext): Promise<void> {
   const [response] = group.answerHeartbeats();
   const halfMs = Math.floor(LEASE_MS_MAX / 2);
   group.wait(halfMs);
-  group.readAmongOthers(1, 'second');
+  group.readAmongOthers(1, 'second', { largest: FEW_READS });
   group.step(1, response!);
   const what = `Node 1 began a round. ${halfMs} ms later a second read began, and then the answer arrived`;
   group.expectAnswered(['first', 'second'], PROPERTY, what);

@@ -45,7 +45,10 @@ interface Read {
   applied: number | undefined;
 }
 
-/** Limits for padding that is expensive, or that another case already has in full. */
+/**
+ * Limits for padding that another case already has in full. Plain code looks at all waiting reads after each event, so
+ * it needs seconds for the largest amount.
+ */
 export const FEW_READS = 1_100;
 export const FEW_TICKS = 2_200;
 

@@ -29,7 +29,7 @@ export const replacedLeader = gradedTest('lab5b', 'replaced-leader', {
 async function replace(group: ReadGroup): Promise<number> {
   const isOld = (id: number): boolean => id === 1 || id === 5;
   group.isDropped = ({ from, to }) => isOld(from) !== isOld(to);
-  group.readAmongOthers(1, 'a');
+  group.readAmongOthers(1, 'a', { largest: FEW_READS });
   group.read(5, 'b');
   await group.settle();
   await group.elect(2);

@@ -6,7 +6,7 @@ import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
-import { ReadGroup } from './read-group';
+import { FEW_READS, ReadGroup } from './read-group';
 
 const PROPERTY = 'confirmed reads';
 
@@ -75,7 +75,7 @@ async function appliedFirst(context: ScenarioContext): Promise<void> {
   for (let left = group.inFlight.length; left > 0; left--) group.deliver();
   group.slow.add(1);
   await group.settle();
-  group.readAmongOthers(1, 'a');
+  group.readAmongOthers(1, 'a', { largest: FEW_READS });
   await group.settle();
   const what = `Node 1 has committed entry ${index}, and its disk is slow`;
   group.expectWaiting(

@@ -10,7 +10,7 @@ import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { checkDrawnLeader } from './drawn-leader';
-import { FEW_TICKS, ReadGroup } from './read-group';
+import { FEW_READS, FEW_TICKS, ReadGroup } from './read-group';
 
 const PROPERTY = 'rounds of reads';
 
@@ -216,7 +216,7 @@ async function waitingLonger(context: ScenarioContext): Promise<void> {
   group.read(1, 'a');
   const [two, three] = group.answerHeartbeats() as [Message, Message];
   group.step(1, two);
-  group.readAmongOthers(1, 'b');
+  group.readAmongOthers(1, 'b', { largest: FEW_READS });
   group.tick(1, 2 * HEARTBEAT_TICKS);
   group.tickForLong(1, FEW_TICKS);
   group.takeInFlight();

@@ -68,9 +68,9 @@ function longValues(length: number): Columns {
   return [new Uint8Array(length).fill(0xfe), 'é'.repeat(length >> 1) + 'x'.repeat(length & 1)];
 }
 
-/** Up to 4 MiB and a little more. With 16 MiB, code that collects bytes in an array of numbers needs too much memory. */
+/** Up to a little more than 1 MiB. With 4 MiB, plain code that collects bytes in arrays exceeds a worker's memory. */
 function largeLength(context: ScenarioContext): number {
-  return 256 * padding(context, 'blocks of 256 bytes');
+  return 64 * padding(context, 'blocks of 64 bytes');
 }
 
 /** The edge cases of all types, among other columns. Nothing limits the number of columns that a table gains. */

@@ -5,7 +5,7 @@ import { Draws } from '#grader/parts/scenarios/draws';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { millWheel } from '#grader/parts/scenarios/references';
-import { PADDING, PADDING_MAX, padding } from '#harness/scenario/padding';
+import { PADDING, padding } from '#harness/scenario/padding';
 import { type Purpose, purpose } from '#harness/simulation/choices/choices';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { EMPTY_BYTES } from '#kit/bytes';
@@ -108,11 +108,13 @@ async function orderOfBytes(context: ScenarioContext): Promise<void> {
   merger.expectTake(transactionsOf(changes), 10n, 'order of changes', why);
 }
 
+/** For each kind of padding. With more, a plain merger that compares each change with all waiting ones would time out. */
+const CHANGES_MAX = 2_750;
+
 /** Many changes wait for a slow range, and then arrive a second time in an answer for all keys. */
 async function manyChanges(context: ScenarioContext): Promise<void> {
   const merger = await CheckedMerger.start(context);
-  // The two kinds of padding share the limit, because a plain merger compares each change with all waiting ones.
-  const history = longHistory(context, PADDING_MAX / 2);
+  const history = longHistory(context, CHANGES_MAX);
   const resolved = history.at(-1)!.commitTimestamp;
   const changes = history.flatMap((transaction) => transaction.changes).reverse();
   const early = changes.filter(({ key }) => contains(keys('', 'm'), key));

@@ -179,23 +179,29 @@ async function similarLocks(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** The oldest lock is the last of many. One feed finds them in a batch, and a later feed in its first scan. */
+/** With more, a plain feed that searches a list for each lock would time out. */
+const LOCKS_PER_CALL = 2_200;
+
+/** The oldest lock is the last of many. One feed finds them in batches, and a later feed in its first scan. */
 async function manyLocks(context: ScenarioContext): Promise<void> {
-  const region = await FeedRegion.start(context);
-  region.lastTimestamp = 40n;
+  // This lock keeps the first feed from promising more than 40 until all others are there.
+  const region = await FeedRegion.start(context, [lockedBy('x', 40n)]);
   const first = region.feed();
   await first.next();
-  region.lastTimestamp = 100n;
   const others = otherKeys(padding(context, 'other locks'));
-  await region.applyAll([[...others.map((key) => lockedBy(key, 70n)), lockedBy('y', 60n), lockedBy('z', 50n)]]);
+  for (let done = 0; done < others.length; done += LOCKS_PER_CALL) {
+    if (done > 0) await first.next();
+    await region.applyAll([others.slice(done, done + LOCKS_PER_CALL).map((key) => lockedBy(key, 70n))]);
+  }
+  await region.apply(lockedBy('y', 60n), lockedBy('z', 50n), unlocked('x'));
   const feeds = [first, region.feed()];
   const why = `Transaction 70 has locked ${quantity(others.length, 'key')}. Then 60 has locked "y", and 50 has locked "z".`;
   for (const feed of feeds) await feed.expectResolved(50n, why);
   await region.apply(unlocked('z'));
   for (const feed of feeds) await feed.expectResolved(60n, `${why} Now "z" is unlocked.`);
-  await region.applyAll([[...others.slice(0, -1).map(unlocked), unlocked('y')]]);
+  await region.applyAll([[...others.slice(1, LOCKS_PER_CALL).map(unlocked), unlocked('y')]]);
   if (others.length === 0) return;
-  for (const feed of feeds) await feed.expectResolved(70n, `${why} Only the last lock of transaction 70 is left.`);
+  for (const feed of feeds) await feed.expectResolved(70n, `${why} Now only locks of transaction 70 are left.`);
 }
 
 /** The calls take time, so there are fewer than the largest padding. */

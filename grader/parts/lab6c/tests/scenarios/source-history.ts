@@ -71,7 +71,7 @@ export function drawFirstTimestamp(context: ScenarioContext): bigint {
 
 /** Keys for padding, in ascending order. They sort before the keys "a" to "z" of the cases. */
 export function otherKeys(count: number): readonly string[] {
-  return Array.from({ length: count }, (_, i) => `Other ${10_000 + i}`);
+  return Array.from({ length: count }, (_, i) => `${10_000 + i}`);
 }
 
 /** A value so large that `count` of them have more bytes than a page of a real feed. */
