@@ -63,13 +63,6 @@ export const EXTREME_KEYS: Setting<boolean> = {
   values: [true],
 };
 
-export const MANY_ITEMS: Setting<boolean> = {
-  name: 'manyItems',
-  meaning: 'Whether a test adds a case with thousands of items and megabytes of data.',
-  default: false,
-  values: [false, true],
-};
-
 export const CLUSTER_INPUTS: Setting<boolean> = {
   name: 'clusterInputs',
   meaning: 'Whether a test adds inputs that your code gets in a real cluster.',

@@ -24,3 +24,15 @@ test('a current replay file, which has steps, is not converted', () => {
   const variation = { settings: {}, operations: {}, steps: {} };
   expect(currentVariation('lab2aa/election-rules', variation)).toEqual(variation);
 });
+
+test('an old replay file with many items runs all cases of its test, with the largest padding of that test', () => {
+  const variation = { part: 7, sizes: { 'many items': 257 }, settings: { allFields: true, manyItems: true } };
+  expect(currentVariation('lab2b/applied-with-index', variation)).toEqual({
+    settings: { allFields: true, padding: 11_000 },
+  });
+});
+
+test('an old replay file without many items keeps its case, and loses only that setting', () => {
+  const variation = { part: 3, settings: { manyItems: false } };
+  expect(currentVariation('lab2b/applied-with-index', variation)).toEqual({ part: 3, settings: {} });
+});

@@ -1,11 +1,14 @@
 /** Converts the replay files of earlier releases when they are opened. Folders of grades contain such files. */
+import { EDITION } from '#grader/catalogue/course';
+import { settingsOf } from '#grader/catalogue/graded-test';
 import type { StoredVariation } from '#grader/catalogue/part-exports';
-import { convertVariation } from '#grader/catalogue/suites';
+import { convertVariation, findTest } from '#grader/catalogue/suites';
+import { PADDING } from '#harness/scenario/padding';
 
 /** The `variation` of a replay file in today's format. Its fields are not validated yet. */
 export function currentVariation(test: unknown, stored: StoredVariation): StoredVariation {
   const variation = withCurrentFields(stored);
-  return typeof test === 'string' ? convertVariation(test, variation) : variation;
+  return typeof test === 'string' ? convertVariation(test, withPadding(test, variation)) : variation;
 }
 
 /**
@@ -21,4 +24,18 @@ function withCurrentFields({ tame, ...variation }: StoredVariation): StoredVaria
     ...(tame === undefined ? {} : { minimalLatency: tame }),
     ...(isList ? { operations: Object.fromEntries(operations.map((name) => [name, 0])) } : {}),
   };
+}
+
+/**
+ * Up to version 0.11.0, the setting `manyItems` added a large case to a test. Padded cases have replaced it, at other
+ * positions. So such a file now runs all cases of its test, with the largest padding.
+ */
+function withPadding(id: string, variation: StoredVariation): StoredVariation {
+  const { manyItems, ...settings } = (variation.settings ?? {}) as StoredVariation;
+  if (typeof manyItems !== 'boolean') return variation;
+  const test = findTest(id, EDITION);
+  const largest = test && settingsOf(test).find(({ name }) => name === PADDING.name)?.values[0];
+  if (!manyItems || largest === undefined) return { ...variation, settings };
+  const { part: _, sizes: __, ...others } = variation;
+  return { ...others, settings: { ...settings, [PADDING.name]: largest } };
 }
