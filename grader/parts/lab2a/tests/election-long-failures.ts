@@ -1,6 +1,6 @@
 /**
- * Goal: a node never gives up, and follows the same rules after a long time as at the start. Method: one node among fake
- * members stays in the same situation for thousands of ticks. Then the situation changes, and the node must react.
+ * Goal: a node never gives up, and follows the same rules after a long time as at the start. Method: one node among
+ * fake members stays in the same situation for thousands of ticks. Then the situation changes, and the node must react.
  */
 import { storageWith } from '#grader/parts/scenarios/raft/fake-messages';
 import { REPETITIONS_MAX } from '#grader/parts/scenarios/raft/padded-log';
@@ -23,7 +23,9 @@ function isSent(messages: readonly Message[], type: MessageType, receiver: numbe
   return messages.some(({ msgType, to }) => msgType === type && to === receiver);
 }
 
-/** A member that returns learns of the leader only from a heartbeat. Without `checkQuorum`, both followers are silent. */
+/**
+ * A member that returns learns of the leader only from a heartbeat. Without `checkQuorum`, both followers are silent.
+ */
 export async function leadsSilentMember(context: ScenarioContext, checkQuorum: boolean): Promise<void> {
   const node = await startNode(context, 'quorum check', checkQuorum);
   node.win();
@@ -39,11 +41,11 @@ export async function leadsSilentMember(context: ScenarioContext, checkQuorum: b
 /** Node 1 must stay the leader, and send heartbeats to both followers in each interval. */
 function lead(node: ScriptedNode, ticks: number, responding: readonly number[]): void {
   const { term } = node.status;
+  const who = responding.length > 0 ? `only node ${responding[0]}` : 'no node';
   for (let elapsed = HEARTBEAT_TICKS; elapsed <= ticks; elapsed += HEARTBEAT_TICKS) {
     node.tick(HEARTBEAT_TICKS);
     const sent = node.node.takeMessages();
-    const when = (): string =>
-      `For ${elapsed} ticks, ${responding.length > 0 ? `only node ${responding[0]}` : 'no node'} has responded to node 1`;
+    const when = (): string => `For ${elapsed} ticks, ${who} has responded to node 1`;
     const { role } = node.node.inspect();
     check(role === 'leader', 'quorum check', () => `${when()}. Expected it to stay the leader, found a ${role}.`);
     const skipped = [2, 3].find((id) => !isSent(sent, MessageType.MsgHeartbeat, id));

@@ -36,7 +36,9 @@ export function catchUp(node: ScriptedNode, { id, match }: { readonly id: number
   return rounds;
 }
 
-/** The leader and one follower are a majority, so the acceptance commits an entry of the leader's term, and no other. */
+/**
+ * The leader and one follower are a majority, so the acceptance commits an entry of the leader's term, and no other.
+ */
 function acknowledge(node: ScriptedNode, id: number, index: number): void {
   const { term, commit } = node.status;
   node.acknowledge(id, index);

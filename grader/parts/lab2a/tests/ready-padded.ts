@@ -1,6 +1,6 @@
 /**
- * Goal: the hard cases of `ready` and `advance` have the same results in a huge log, and after many readies. Method: set
- * the state directly, to a `PaddedLog`.
+ * Goal: the hard cases of `ready` and `advance` have the same results in a huge log, and after many readies. Method:
+ * set the state directly, to a `PaddedLog`.
  */
 import { appendLimits } from '#grader/parts/scenarios/raft/election-settings';
 import { checkManyEntries, patternedBytes } from '#grader/parts/scenarios/raft/extremes';
@@ -28,8 +28,8 @@ import {
 const KIB = 1_024;
 
 /**
- * A ready has 1@1 2@1 3@1, of which the first is committed. Before `advance`, the log becomes 1@1 2@1 3@2 4@2, and all of
- * it is committed. So the padding is among the committed entries, the kept ones, the replaced ones, or the new ones.
+ * A ready has 1@1 2@1 3@1, of which the first is committed. Before `advance`, the log becomes 1@1 2@1 3@2 4@2, and all
+ * of it is committed. So the padding is among the committed entries, the kept ones, the replaced ones, or the new ones.
  */
 export function handsOutPaddedLog(context: ScenarioContext, load: LoadFunctions, long: number): void {
   const log = new PaddedLog(context, long, { hasLargeEntries: long === 1 });
@@ -118,7 +118,7 @@ export function replacesPaddedLog(context: ScenarioContext, load: LoadFunctions)
   Object.assign(state.log, { entries: [...following], committed: following.at(-1)!.index });
   advance(state, first);
 
-  const what = `A ready had ${describeRuns(written)}. Before advance, a snapshot and ${describeRuns(following)} arrived`;
+  const what = `A ready had ${describeRuns(written)}. Then a snapshot and ${describeRuns(following)} arrived`;
   const second = ready(state);
   const { snapshot } = second;
   check(

@@ -1,6 +1,6 @@
 /**
- * Goal: the rules of replication hold for logs of any length, and a leader uses all of `maxInflightAppends`. Method: one
- * node among fake members receives, proposes or sends a `PaddedLog`.
+ * Goal: the rules of replication hold for logs of any length, and a leader uses all of `maxInflightAppends`. Method:
+ * one node among fake members receives, proposes or sends a `PaddedLog`.
  */
 import { checkManyEntries, storageOfLog } from '#grader/parts/scenarios/raft/extremes';
 import { PaddedLog, REPETITIONS_MAX, describeRuns } from '#grader/parts/scenarios/raft/padded-log';
@@ -35,7 +35,9 @@ const STEPS: readonly Step[] = [
   { term: 3, after: [3, 1], terms: [2, 3], commit: 3, expected: { match: 5, log: [1, 1, 1, 2, 3], commit: 3 } },
 ];
 
-/** The padding is among the entries that are committed first, the matching ones, the conflicting ones, or the new ones. */
+/**
+ * The padding is among the entries that are committed first, the matching ones, the conflicting ones, or the new ones.
+ */
 export async function receivesPaddedLogs(context: ScenarioContext): Promise<void> {
   for (const long of context.inputs.some('places of the padding', [2, 3, 4, 5])) await receivesPaddedLog(context, long);
 }

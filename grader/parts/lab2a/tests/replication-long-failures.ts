@@ -1,6 +1,6 @@
 /**
- * Goal: neither a leader nor a follower ever gives up. Method: the same failure happens again and again to one node among
- * fake members. Then it ends, and replication must continue.
+ * Goal: neither a leader nor a follower ever gives up. Method: the same failure happens again and again to one node
+ * among fake members. Then it ends, and replication must continue.
  */
 import { entriesOf } from '#grader/parts/scenarios/raft/fake-messages';
 import { REPETITIONS_MAX } from '#grader/parts/scenarios/raft/padded-log';
@@ -56,7 +56,7 @@ export async function recoversEveryTime(context: ScenarioContext): Promise<void>
   node.node.takeMessages();
   for (const text of ['a', 'b']) node.propose(text);
   const sent = takeAppends(node, 2).flatMap(({ entries }) => entries).length;
-  const what = `Node 2 has caught up after each of ${quantity(losses, 'loss', 'losses')}. Two more entries were proposed`;
+  const what = `Node 2 has caught up after each of ${quantity(losses, 'loss', 'losses')}. Two proposals followed`;
   checkEqual(sent, 2, PROPERTY, `${what}. Expected as entries in flight:`);
 }
 

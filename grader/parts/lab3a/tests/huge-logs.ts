@@ -1,6 +1,6 @@
 /**
- * Goal: changes, elections and transfers depend on the whole log, however long it is. Method: give one node a `PaddedLog`,
- * with the entry that matters before, within or behind the padding.
+ * Goal: changes, elections and transfers depend on the whole log, however long it is. Method: give one node a
+ * `PaddedLog`, with the entry that matters before, within or behind the padding.
  */
 import { addNode, removeNode } from '#grader/parts/scenarios/raft/changes';
 import { changeEntry } from '#grader/parts/scenarios/raft/drawn-storage';
@@ -41,7 +41,7 @@ export async function findsChangeInHugeLog(context: ScenarioContext): Promise<vo
     if (index <= applied) storage.setMembers([1, 2, 3, 4]);
     const node = await MemberNode.start(context, { storage, property: 'timeout now' });
     const mustWait = applied < index && index <= commit;
-    const what = `Of ${entries.length} entries, ${commit} are committed and ${applied} applied. Entry ${index} is a change`;
+    const what = `The commit index is ${commit}, and the applied index ${applied}. Entry ${index} is a change`;
     // If the node must wait, the only wrong answer lets it campaign with the old members.
     const about = () => ({ unsafe: mustWait });
     const lead = `${what}. Expected mayCampaign to return`;

@@ -1,6 +1,6 @@
 /**
- * Goal: no rule of this part ends after some time, or after some number of attempts. Method: one node among fake members
- * waits for thousands of ticks, or gets the same request again and again. Then the situation changes.
+ * Goal: no rule of this part ends after some time, or after some number of attempts. Method: one node among fake
+ * members waits for thousands of ticks, or gets the same request again and again. Then the situation changes.
  */
 import { addNode, removeNode } from '#grader/parts/scenarios/raft/changes';
 import { changeEntry } from '#grader/parts/scenarios/raft/drawn-storage';
@@ -103,7 +103,7 @@ export async function ignoresForLong(context: ScenarioContext, isLeader: boolean
   if (isLeader) return;
   node.tick(ELECTION_TICKS);
   node.step(MessageType.MsgRequestVote, 4, { term: term + campaigns + 2, ...last });
-  const what = `Node 1 has ignored ${quantity(campaigns, 'request')} of node 4. Its leader died, and node 4 asked again`;
+  const what = `Node 1 has ignored ${quantity(campaigns, 'request')} of node 4. Its leader died, and node 4 asks`;
   node.expectStatus({ vote: 4 }, what);
 }
 

@@ -24,7 +24,9 @@ const LARGE_BYTES = new Map([
 export interface PaddedLogOptions {
   /** Whether a few entries have up to 16 MiB. Default: false. */
   readonly hasLargeEntries?: boolean;
-  /** Whether some entries are of type `EntryConfChange`, which a group with fixed members just carries. Default: true. */
+  /**
+   * Whether some entries are of type `EntryConfChange`, which a group with fixed members just carries. Default: true.
+   */
   readonly hasChanges?: boolean;
 }
 
