@@ -2,6 +2,7 @@
 import { EDITION } from '#grader/catalogue/course';
 import { settingsOf } from '#grader/catalogue/graded-test';
 import { testsOf } from '#grader/catalogue/suites';
+import { PREWRITE_KEYS, RESOLVED_LOCKS, SCANNED_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import { PADDING } from '#harness/scenario/padding';
 import { hashText } from '#harness/trace/hash';
 import type { FamilyChange } from '#teach/mutation-operators/families';
@@ -12,8 +13,24 @@ const SHORT_LIST = /^(?:[A-Z_]+|members(?:Of)?|others|peers|progress|group|ids|a
 /** How often a message gets lost in a long failure. */
 const REPEATED_FAILURES = 200;
 
-/** The inputs that are shorter in every cluster than the largest padding of their part, by `part/function-label`. */
-const SHORTER_INPUTS: readonly (readonly [name: RegExp, size: number])[] = [];
+/** The inputs that are tested with less than the largest padding of their part, by `part/function-label`. */
+const SHORTER_INPUTS: readonly (readonly [name: RegExp, size: number])[] = [
+  // A cluster gives no more.
+  [/^lab2ab\/(?:sendAppends|updateProgress)-/, 4_200],
+  [/^lab4.\/kv(?:Prewrite|Commit|BatchRollback)-/, PREWRITE_KEYS],
+  [/^lab4c\/(?:kvScan|readInOnePass)-/, SCANNED_KEYS],
+  [/^lab4c\/kvResolveLock-/, RESOLVED_LOCKS],
+  // With more, the test or a plain solution would be too slow.
+  [/^lab2b\/\w+-(?:work|results)$/, 1_100],
+  [/^lab2c\/(?:answerProposalsUpTo|replaceData|deleteAll)-/, 1_100],
+  [/^lab3c\/balanceRegion-(?:stores|\w+First)$/, 1_200],
+  [/^lab3c\/(?:balanceRegion|candidates|handleRegionHeartbeat)-/, 4_200],
+  [/^lab5d\/\w+-(?:messages|loop)$/, 1_100],
+  [/^lab6a\/\w+-(?:indexes|columns|columnIds)$/, 300],
+  [/^lab6b\/backfillIndex-/, 550],
+  [/^lab6c\/\w+-(?:spans|map)$/, 550],
+  [/^lab6c\/(?:add|take|transactionsOf)-/, 2_750],
+];
 
 /** A number from a sixteenth to a half of the tested size, on a logarithmic scale. It depends only on the names. */
 export function thresholdOf(

@@ -132,7 +132,7 @@ function expectAnswers(store: ScriptedStore, region: RegionUnderTest): void {
 
 /**
  * One call of `handleReadies` must handle all readies completely, because the next ready does not repeat their content.
- * The last region has many messages; the others have one each.
+ * The last region has many messages; the others have one each. Every tenth region gets its entry in a snapshot.
  */
 async function handleMany(context: ScenarioContext): Promise<void> {
   const store = await ScriptedStore.start(context);
@@ -140,14 +140,15 @@ async function handleMany(context: ScenarioContext): Promise<void> {
   const peers = Array.from({ length: count }, (_, i) => new FakePeer(i + 1));
   for (const peer of peers) {
     const { raft, regionId, self } = peer;
-    raft.append();
+    if (regionId % 10 === 0) raft.restore(peer.on(2), 2, { index: 1, term: 1 });
+    else raft.append();
     raft.commit();
     const message = (): Message => makeMessage(MessageType.MsgHeartbeat, peer.on(2), { from: self.id, term: 1 });
     raft.queue(...Array.from({ length: regionId === count ? count : 1 }, message));
   }
   await store.handle(...peers);
   const { length: writes } = store.engine.writes.filter(({ batch }) => batch.length > 0);
-  const what = `${quantity(count, 'region')} had an entry that was committed, and messages`;
+  const what = `${quantity(count, 'region')} had messages, and a committed entry or a snapshot`;
   check(writes <= 2, PROPERTY, () => `${what}. Expected at most two writes, found ${writes}.`);
   for (const { regionId, raft, sent } of peers) {
     const { appliedIndex } = readRegion(store.disk.tree, regionId).applyState;
