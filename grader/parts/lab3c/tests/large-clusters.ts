@@ -60,6 +60,9 @@ const LEADER = { stores: [1, 2, 3] };
  */
 const BALANCED_REGIONS_MAX = 5_500;
 
+/** A solution may list all possible moves, and sort them with a slow comparison. So there are far fewer of them. */
+const MOVABLE_MAX = 300;
+
 /** A short cut would move one of these regions. The first lacks a peer, and the second has none on store 1. */
 const TEMPTING = [
   { stores: [2, 1], pending: [1] },
@@ -77,16 +80,16 @@ export async function bestMoveAmongRegions(context: ScenarioContext): Promise<vo
     why: string,
     best: SampleOptions,
     [from, to]: number[],
-    at = count - 1,
+    at = others.length - 1,
   ): void => {
     const regions = [...others];
     for (const [i, options] of [best, ...TEMPTING].entries())
-      regions[(at + i) % count] = infoAt((at + i) % count, options);
+      regions[(at + i) % regions.length] = infoAt((at + i) % regions.length, options);
     const move = decisions.decideLarge({ stores: STORES, regions, maxReplicas: 3 });
     checkSame(move, moveOf(at + 1, from!, to!), 'source and target', {
       print: describeMove,
       message: (wanted, found) =>
-        `There are ${count} regions, and store 1 is the fullest. ${why}. Expected ${wanted}, found ${found}.`,
+        `There are ${regions.length} regions, and store 1 is the fullest. ${why}. Expected ${wanted}, found ${found}.`,
     });
   };
 
@@ -99,10 +102,14 @@ export async function bestMoveAmongRegions(context: ScenarioContext): Promise<vo
   expect(pending, 'Only one of its regions can move, which has a peer on store 5', { stores: [1, 5, 2] }, [1, 4], 0);
   const elsewhere = { stores: [3, 2, 6], pending: [2] };
   expect(followers, 'None of its regions can move, but a pending peer on store 2 can', elsewhere, [2, 5]);
-  const small = (infos: RegionInfo[]): RegionInfo[] => infos.map((info) => ({ ...info, approximateSize: 1 }));
-  for (const at of [count >> 1, count - 1])
-    expect(small(followers), 'All its peers can move, and only one is pending', PENDING, [1, 5], at);
-  expect(small(leaders), 'All its peers can move, and only one is no leader', FOLLOWER, [1, 5]);
+  const small = (info: RegionInfo): RegionInfo => ({ ...info, approximateSize: 1 });
+  const someSmall = (infos: RegionInfo[]): RegionInfo[] =>
+    infos.map((info, i) => (i % 1_000 === 2 ? small(info) : info));
+  const allSmall = (infos: RegionInfo[]): RegionInfo[] => infos.slice(0, MOVABLE_MAX).map(small);
+  expect(someSmall(followers), 'Some of its peers can move, and only one is pending', PENDING, [1, 5], count >> 1);
+  expect(someSmall(leaders), 'Some of its peers can move, and only one is no leader', FOLLOWER, [1, 5]);
+  expect(allSmall(followers), 'All its peers can move, and only one is pending', PENDING, [1, 5]);
+  expect(allSmall(leaders), 'All its peers can move, and only one is no leader', FOLLOWER, [1, 5]);
 }
 
 /** For a long time no move is possible. Then one is, but the scheduler fails to carry it out again and again. */
@@ -148,7 +155,7 @@ export async function heartbeatsAmongRegions(context: ScenarioContext): Promise<
     expect(true, 'region heartbeats', { ...own, size: 11, pending: [] }, 'has only fewer pending peers');
     expect(true, 'region heartbeats', { ...own, stores: [3, 1, 2], term: 3 }, 'has a new leader');
     expect(false, 'deposed leaders', own, 'has a lower term');
-    expect(false, 'stale heartbeats', { ...own, term: 3, confVer: 1 }, 'has a lower confVer');
+    expect(false, 'stale heartbeats', { ...own, stores: [3, 1, 2], term: 3, confVer: 1 }, 'has a lower confVer');
     const why = `has all keys, and a lower version than region ${position + 1}`;
     expect(false, 'stale heartbeats', { ...whole, version: step + 1 }, why);
   }
