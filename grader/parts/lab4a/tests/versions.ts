@@ -167,11 +167,15 @@ async function skipsAll(context: ScenarioContext): Promise<void> {
   await expectValueAt(region, 12n, undefined);
 }
 
+/** Behind the padding lie a value that nobody has committed and a put. Then a delete is added between the two. */
 async function skipsManyRecords(context: ScenarioContext): Promise<void> {
   const versions = [...committedPut('k', 'older', 1n, 2n), ...committedPut('k', 'v', 3n, 5n)];
-  const region = await MvccRegion.start(context, [...versions, ...idleHistory('k', padding(context, 'newer records'))]);
+  const newer = [rolledBack('k', 12n), LEFT_OVER, ...idleHistory('k', padding(context, 'newer records'))];
+  const region = await MvccRegion.start(context, [...versions, ...newer]);
   await expectValueAt(region, LARGE, 'v');
   await expectValueAt(region, 4n, 'older');
+  await region.write([committed('k', WriteKind.Delete, 6n, 7n)]);
+  await expectValueAt(region, LARGE, undefined);
 }
 
 /** Checks the value of the key "k" that a transaction with this start timestamp reads. */

@@ -23,6 +23,7 @@ import {
   commitsOfKeys,
   followedBy,
   idleHistory,
+  keysIn,
   paddedKeys,
   recordsOfKeys,
 } from '#grader/parts/scenarios/mvcc/padded-keys';
@@ -44,13 +45,20 @@ import { locked, writeConflict } from '#kit/mvcc/key-errors';
 import { WriteKind } from '#kit/mvcc/write';
 import type { CommitRequest, Mutation, PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
 
-/** Each of these makes a prewrite fail, whichever choices the solution makes. */
+const toPut = (state: KeyState): KeyState => ({ ...state, name: `${state.name}, to put`, wanted: WriteKind.Put });
+const toLock = (state: KeyState): KeyState => ({ ...state, name: `${state.name}, to lock`, wanted: WriteKind.Lock });
+
+/**
+ * Each of these makes a prewrite fail, whichever choices the solution makes. Each kind of mutation meets a lock and a
+ * commit.
+ */
 const OBSTACLES: readonly KeyState[] = [
   OVERLAPPING_PUT,
   EARLIER_LOCK,
-  LATER_LOCK,
-  LATER_DELETE,
-  LATER_LOCK_RECORD,
+  toPut(LATER_LOCK),
+  toLock(LATER_LOCK),
+  toLock(LATER_DELETE),
+  toPut(LATER_LOCK_RECORD),
   ROLLED_BACK,
   COMMITTED,
   followedBy(LATER_PUT, LATER_ROLLBACK),
@@ -62,9 +70,13 @@ export async function obstaclesAmongNewKeys(context: ScenarioContext): Promise<v
   await expectEachObstacleReported(context, keys, { areLate: true });
 }
 
-/** After a split or a merge, the client groups its keys differently, so a request can be repeated only in part. */
+/**
+ * After a split or a merge, the client groups its keys differently, so a request can be repeated only in part. Here the
+ * first and the last key have conflicts too, because a solution that reads a range of keys can miss its ends.
+ */
 export async function obstaclesAmongOwnLocks(context: ScenarioContext): Promise<void> {
-  const keys = paddedKeys(OBSTACLES, OWN_DELETE, padding(context, 'other keys', PREWRITE_KEYS));
+  const inner = paddedKeys(OBSTACLES, OWN_DELETE, padding(context, 'other keys', PREWRITE_KEYS));
+  const keys = keysIn([LATER_PUT, ...inner.map(({ state }) => state), LATER_PUT], OWN_DELETE);
   await expectEachObstacleReported(context, keys, { areLate: false });
 }
 
@@ -216,11 +228,12 @@ export async function lockOutlastsRequests(context: ScenarioContext): Promise<vo
   }
 }
 
-/** A locked key gets the mutation that has locked it. The others are deleted, which is faster than a put. */
+/** A locked key gets the mutation that has locked it. Most others are deleted, which is faster than a put. */
 function prewriteOfKeys(keys: readonly PaddedKey[]): PrewriteRequest {
   const mutationOf = ({ key, state }: PaddedKey): Mutation => {
-    if (state.lock === WriteKind.Put) return put(key, 'by 20');
-    return state.lock === WriteKind.Lock ? lockOnly(key) : remove(key);
+    const kind = state.lock ?? state.wanted;
+    if (kind === WriteKind.Put) return put(key, 'by 20');
+    return kind === WriteKind.Lock ? lockOnly(key) : remove(key);
   };
   return prewriteOf(20n, keys.map(mutationOf), { primary: PRIMARY });
 }

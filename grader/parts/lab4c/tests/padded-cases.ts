@@ -146,13 +146,17 @@ export async function committedMeanwhile(context: ScenarioContext): Promise<void
   });
 }
 
-/** The put of transaction 20 lies behind the records of many other transactions, and a newer put lies before them. */
+/**
+ * The put of transaction 20 lies behind the records of many other transactions, and a newer put lies before them.
+ * A scan that seeks past these records must not miss the keys that begin with "a".
+ */
 export async function commitBehindManyRecords(context: ScenarioContext): Promise<void> {
+  const [previous, following] = ['A', ['a\0', 'aa', 'b']];
   const region = await CheckedRegion.start(context, [
     ...committedPut('a', 'by 20', 20n, 25n),
     ...idleHistory('a', padding(context, 'newer records')),
     ...committedPut('a', 'newest', MUCH_LATER + 1n, MUCH_LATER + 2n),
-    ...committedPut('b', 'next', 1n, 2n),
+    ...[previous, ...following].flatMap((key) => committedPut(key, 'old', 1n, 2n)),
   ]);
   const why = 'Transaction 20 has committed "a" at 25. The newer records belong to other transactions.';
   const status = { primaryKey: bytesOf('a'), lockTs: 20n, currentTs: MUCH_LATER };
@@ -165,7 +169,8 @@ export async function commitBehindManyRecords(context: ScenarioContext): Promise
     why,
   });
   for (const version of [25n, MUCH_LATER, MUCH_LATER + 2n]) {
-    const pairs = [pair('a', version > MUCH_LATER ? 'newest' : 'by 20'), pair('b', 'next')];
+    const busy = pair('a', version > MUCH_LATER ? 'newest' : 'by 20');
+    const pairs = [pair(previous, 'old'), busy, ...following.map((key) => pair(key, 'old'))];
     const scan = { startKey: EMPTY_BYTES, limit: 9, version };
     await expectRequest(region, 'kvScan', scan, { property: 'keys of a scan', response: { pairs }, why });
   }

@@ -15,6 +15,8 @@ export interface KeyState {
   readonly records: (key: Uint8Array) => WriteBatch;
   /** The kind of transaction 20's lock, if it has one. */
   readonly lock?: WriteKind;
+  /** The kind of lock that transaction 20 asks for, if it has none. Default: `Delete`. */
+  readonly wanted?: WriteKind;
   /** Whether transaction 20 has a record. */
   readonly hasEnded?: boolean;
 }
