@@ -35,8 +35,12 @@ function startNode(context: ScenarioContext, confState: ConfStateV2, entries: En
   return NodeAmongFakes.of(context, { ...JOINT_CONFIG, ...ticks, id: 1, members: [] }, storage);
 }
 
-async function startLeader(context: ScenarioContext, confState: ConfStateV2): Promise<NodeAmongFakes> {
-  const node = await startNode(context, confState);
+async function startLeader(
+  context: ScenarioContext,
+  confState: ConfStateV2,
+  entries: Entry[] = [],
+): Promise<NodeAmongFakes> {
+  const node = await startNode(context, confState, entries);
   node.campaign(1);
   for (const from of node.peers) node.step(1, vote({ from, to: 1, term: node.state.term }));
   node.expect(1, { role: 'leader' }, 'elected leader', 'All members have voted for node 1');
@@ -81,6 +85,27 @@ export async function commitsOfLongLog(context: ScenarioContext): Promise<void> 
     acknowledge(node, slow);
     node.expect(1, { commit: lastIndex }, property, `${what}. Then node ${slow} has it too`, () => ({ unsafe: false }));
   }
+}
+
+/**
+ * A new leader has inherited many entries, and the others receive them in several appends. None of these entries is
+ * committed before the leader's own (figure 8 of the Raft paper).
+ */
+export async function earlierTermsInLongLog(context: ScenarioContext): Promise<void> {
+  const property = 'joint majorities';
+  const count = 2 + padding(context, 'other entries');
+  const entries = Array.from({ length: count }, (_, i) => makeEntry(START.term, START.index + 1 + i, EMPTY_BYTES));
+  const node = await startLeader(context, { ...REPLACING, autoLeave: false }, entries);
+  const lead = `Node 1 leads term ${node.state.term}. Its entries up to ${START.index + count} have term ${START.term}`;
+  for (const index of [START.index + (count >> 1), START.index + count]) {
+    for (const from of node.peers) acknowledge(node, from, index);
+    node.expect(1, { commit: START.index }, property, `${lead}. All nodes have entry ${index}`, () => ({
+      unsafe: node.status(1).commit > START.index,
+    }));
+  }
+  const { lastIndex } = node.status(1);
+  acknowledge(node, 2);
+  node.expect(1, { commit: lastIndex }, property, `${lead}. Node 2 has entry ${lastIndex}`, () => ({ unsafe: false }));
 }
 
 /** A committed change keeps a voter from campaigning, wherever it is among the entries that are not applied. */
