@@ -7,7 +7,7 @@ import type { Value } from '#kit/sql/value';
  * Longer values are abbreviated. No indexed column is that long, so indexed values can be compared by their printed
  * texts.
  */
-const PRINTED_LENGTH_MAX = 4_096;
+export const PRINTED_LENGTH_MAX = 4_096;
 
 /** Formats a value as an SQL literal, and adds its kind if the literal is ambiguous. */
 export function printValue(value: Value | undefined): string {

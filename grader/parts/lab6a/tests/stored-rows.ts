@@ -15,7 +15,7 @@ import { Decimal } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
 
 import { copyOfValue } from './copy-values';
-import { isSameValue, printRow, printValue } from './print-values';
+import { PRINTED_LENGTH_MAX, isSameValue, printRow, printValue } from './print-values';
 import { loadRowCode } from './row-code';
 import { BINARY_LIMITS, DATES, NUMBERS, TEXTS } from './sample-values';
 
@@ -40,6 +40,8 @@ export const storedRows = gradedTest('lab6a', 'stored-rows', {
     for (const row of [...SPECIAL, ...drawn, wide, long]) await context.part((part) => expectSame(part, row));
     await context.part((part) => expectSame(part, [...longValues(largeLength(part)), 7n]));
     await context.part((part) => expectSame(part, edgeCasesAmongColumns(part)));
+    for (const valueWith of UNEVEN_VALUES)
+      await context.part((part) => expectSame(part, [valueWith(largeLength(part)), 7n]));
   },
 });
 
@@ -67,6 +69,15 @@ const LENGTHS = [127, 128, 255, 256, 16_384, 32_768, 65_536];
 function longValues(length: number): Columns {
   return [new Uint8Array(length).fill(0xfe), 'é'.repeat(length >> 1) + 'x'.repeat(length & 1)];
 }
+
+/** Values of about `length` bytes that show a mistake of code that works in pieces, or looks only at the beginning. */
+const UNEVEN_VALUES: readonly ((length: number) => Value)[] = [
+  // A piece of any even length, in bytes or in UTF-16 code units, ends inside a character.
+  (length) => `x${'😀'.repeat(length >> 2)}`,
+  (length) => `${'x'.repeat(length)}é€😀`,
+  // The period is a prime, so the pieces differ from each other.
+  (length) => new Uint8Array(length).map((_, i) => i % 251),
+];
 
 /** Up to a little more than 1 MiB. With 4 MiB, plain code that collects bytes in arrays exceeds a worker's memory. */
 function largeLength(context: ScenarioContext): number {
@@ -138,6 +149,7 @@ function expectRow(expected: Columns, found: Columns, what: string): void {
       const [before, after] = [expected[wrong!], found[wrong!]].map((value) => shortened(printValue(value)));
       return (
         `${what} In the column with the id ${wrong}, expected ${before}, found ${after}.\n` +
+        describeFirstDifference(expected[wrong!], found[wrong!]) +
         `Expected ${shortened(printRow(expected))}.\nFound    ${shortened(printRow(found))}.`
       );
     },
@@ -146,6 +158,19 @@ function expectRow(expected: Columns, found: Columns, what: string): void {
       comparison: compareValues(printValue(expected[wrong!]), printValue(found[wrong!]), `column ${wrong}`),
     }),
   );
+}
+
+/** Only the ends of a long value are printed, so this line shows the place of the mistake. */
+function describeFirstDifference(expected: Value | undefined, found: Value | undefined): string {
+  if (!isLong(expected) || !isLong(found)) return '';
+  let at = 0;
+  while (at < expected.length && expected[at] === found[at]) at++;
+  const [before, after] = [expected, found].map((value) => printValue(value.slice(at, at + 4)));
+  return `They first differ at position ${at}: expected ${before}, found ${after}.\n`;
+}
+
+function isLong(value: Value | undefined): value is string | Uint8Array {
+  return (typeof value === 'string' || value instanceof Uint8Array) && value.length > PRINTED_LENGTH_MAX;
 }
 
 function shortened(text: string): string {
