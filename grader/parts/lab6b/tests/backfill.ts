@@ -24,6 +24,9 @@ const MORE_CONFLICTS_MAX = 39;
 /** Each busy row takes five batches. */
 const BUSY_ROWS_MAX = 550;
 
+/** With so many blocks of 64 bytes in each row, a full batch exceeds 4 MiB. With more, a plain row codec is slow. */
+const ROW_BLOCKS_MAX = 280;
+
 function range(length: number): readonly number[] {
   return Array.from({ length }, (_, id) => id);
 }
@@ -86,6 +89,7 @@ export const rowsThatChange = gradedTest('lab6b', 'rows-that-change', {
           new Draws(context, WRITES, i),
         ),
       );
+    await context.part(async () => wideRows(new BackfilledTable(await loadCode(context)), context));
   },
 });
 
@@ -151,6 +155,27 @@ async function busyNeighbours(table: BackfilledTable, context: ScenarioContext):
     if (id === undefined || conflicts.get(id) === 4) return;
     conflicts.set(id, (conflicts.get(id) ?? 0) + 1);
     table.touch(id);
+  };
+  await table.backfill();
+}
+
+/**
+ * A solution may limit the bytes of a batch, but must still reach each row. The rows of the first batch are wide, one
+ * later row has up to a megabyte, and a row changes meanwhile.
+ */
+async function wideRows(table: BackfilledTable, context: ScenarioContext): Promise<void> {
+  const usual = 64 * padding(context, 'blocks of 64 bytes in each row', ROW_BLOCKS_MAX);
+  const widest = 64 * padding(context, 'blocks of 64 bytes in row 280');
+  table.imageBytes = (id) => {
+    if (id === 280) return widest;
+    return id < 256 ? usual : 0;
+  };
+  table.insertOld(range(300));
+  let isChanged = false;
+  table.meanwhile = (ids) => {
+    if (isChanged || !ids.includes(100)) return;
+    isChanged = true;
+    table.write(100, 99);
   };
   await table.backfill();
 }

@@ -19,10 +19,19 @@ import { quantity } from '#kit/quantity';
 import { indexPrefix, rowKey, rowPrefix } from '#kit/sql/keys';
 import type { Schema } from '#kit/sql/schema';
 import type { BackfillBatch, SchemaHost } from '#kit/sql/schema-host';
+import type { Column } from '#kit/sql/table';
 import { contains, rangeOfPrefix } from '#kit/store/key-range';
 
 const INDEX = valueIndex('backfill', { id: 2 });
-const TABLE = frozen({ ...numbersTable(4, [valueIndex('public'), INDEX, valueIndex('backfill', { id: 3 })]), id: 255 });
+const NUMBERS = numbersTable(4, [valueIndex('public'), INDEX, valueIndex('backfill', { id: 3 })]);
+/** Only wide rows have a value in this column. */
+const IMAGE: Column = { name: 'image', type: { name: 'longblob' }, isNullable: true, state: 'public' };
+const TABLE = frozen({
+  ...NUMBERS,
+  id: 255,
+  columns: [...NUMBERS.columns, IMAGE],
+  order: [...NUMBERS.order, NUMBERS.columns.length],
+});
 const SCHEMA: Schema = frozen({
   version: TABLE.version,
   databases: ['test'],
@@ -62,6 +71,8 @@ export class BackfilledTable {
   meanwhile: (ids: readonly number[]) => void = () => undefined;
   /** Is called before a batch begins, with the id of the row that was read last. */
   betweenBatches: (id: number) => void = () => undefined;
+  /** The number of bytes in the image of the row with an id. */
+  imageBytes: (id: number) => number = () => 0;
   private lastRead: readonly KeyValue[] = [];
 
   /** @param handleOf the handle of the row with an id */
@@ -201,8 +212,11 @@ export class BackfilledTable {
   private encodedRows(): readonly KeyValue[] {
     const { encodeRow } = this.code.load('#labs/lab6a/row-codec');
     return [...this.rows.values()].map((row) => {
-      if (!this.encoded.has(row))
-        this.encoded.set(row, { key: rowKey(TABLE, this.handleOf(row.id)), value: encodeRow(storedRow(row).row) });
+      if (!this.encoded.has(row)) {
+        const length = this.imageBytes(row.id);
+        const columns = [...storedRow(row).row, length === 0 ? undefined : new Uint8Array(length)];
+        this.encoded.set(row, { key: rowKey(TABLE, this.handleOf(row.id)), value: encodeRow(columns) });
+      }
       return this.encoded.get(row)!;
     });
   }
