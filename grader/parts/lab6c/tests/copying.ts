@@ -11,6 +11,7 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { tracedCall } from '#harness/scenario/traced-calls';
 import { printTimestamp } from '#kit/timestamp';
+import type { ResolvedChanges } from '#kit/changes/change';
 import type { WriteOperation } from '#kit/engine';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
 import { quantity } from '#kit/quantity';
@@ -72,18 +73,32 @@ async function withAnotherCopier(context: ScenarioContext): Promise<void> {
   );
 }
 
-/** One call has many transactions, and a large one. Another copier gets ahead at the start, and shortly before the end. */
+/**
+ * One call has many transactions, and a large one at the end. Another copier gets ahead at the start, and shortly
+ * before the end. All others conflict. The first commit of the large one is lost, so a new copier repeats it.
+ */
 async function longFeed(context: ScenarioContext): Promise<void> {
-  const { copyChanges } = (await loadCode(context)).load('#labs/lab6c/copy-changes');
+  let code = await loadCode(context);
   const transactions = longHistory(context);
   const meetings = [1, transactions.length - 4];
-  const target = new ModelTarget(transactions, (number) => (meetings.includes(number) ? 'another copier' : undefined));
+  // The solution may change what it gets, so the second copier gets a copy.
+  const large = structuredClone(transactions.at(-1)!);
+  const beforeLarge = transactions.at(-2)!.commitTimestamp;
+  const target: ModelTarget = new ModelTarget(transactions, (number) => {
+    if (meetings.includes(number)) return 'another copier';
+    return target.position === beforeLarge && target.failures.length === 0 ? 'lost before the commit' : 'conflict';
+  });
+  const copy = (found: ResolvedChanges): Promise<void> =>
+    code.load('#labs/lab6c/copy-changes').copyChanges(target, found);
   const last = transactions.at(-1)!.commitTimestamp;
   for (const found of [
     { transactions, resolved: last },
     { transactions: [], resolved: last + 1n },
   ]) {
-    await copyChanges(target, found);
+    if (!(await copied(target, () => copy(found)))) {
+      code = code.fresh();
+      await copy({ ...found, transactions: [large] });
+    }
     check(
       target.position === found.resolved,
       'copied once',

@@ -12,7 +12,7 @@ import {
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { spanner } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, padding } from '#harness/scenario/padding';
+import { PADDING, PADDING_MAX, among, padding } from '#harness/scenario/padding';
 import { WriteKind } from '#kit/mvcc/write';
 import { quantity } from '#kit/quantity';
 import { composeTimestamp, printTimestamp } from '#kit/timestamp';
@@ -47,6 +47,7 @@ export const oldestLock = gradedTest('lab6c', 'oldest-lock', {
     await context.part(locksOfTwoRegions);
     await context.part(lockDuringCall);
     await context.part(longLock);
+    await context.part(locksInLongBacklog);
   },
 });
 
@@ -202,6 +203,25 @@ async function manyLocks(context: ScenarioContext): Promise<void> {
   await region.applyAll([[...others.slice(1, LOCKS_PER_CALL).map(unlocked), unlocked('y')]]);
   if (others.length === 0) return;
   for (const feed of feeds) await feed.expectResolved(70n, `${why} Now only locks of transaction 70 are left.`);
+}
+
+/** Keys change their locks among many other batches. For each key, only its last operation counts. */
+async function locksInLongBacklog(context: ScenarioContext): Promise<void> {
+  const region = await FeedRegion.start(context, [lockedBy('x', 40n)]);
+  const feed = region.feed();
+  await feed.next();
+  const others = otherKeys(padding(context, 'other locks', PADDING_MAX / 2));
+  const passing = others.flatMap((key) => [[lockedBy(key, 70n)], [unlocked(key)]]);
+  const first = [lockedBy('w', 41n), lockedBy('y', 42n), unlocked('x')];
+  const last = [unlocked('w'), unlocked('y'), lockedBy('x', 50n), lockedBy('y', 60n)];
+  const own = [...first, ...last].map((operation) => [operation]);
+  await region.applyAll(among(own, passing, 'around'));
+  const why =
+    `Since the last call, ${quantity(others.length, 'other key')} and "w" were locked and unlocked. ` +
+    '"x" was unlocked, and then locked by 50. "y" was locked by 42, unlocked, and locked by 60.';
+  await feed.expectResolved(50n, why);
+  await region.apply(unlocked('x'));
+  await feed.expectResolved(60n, `${why} Now "x" is unlocked.`);
 }
 
 /** The calls take time, so there are fewer than the largest padding. */
