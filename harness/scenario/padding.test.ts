@@ -46,7 +46,7 @@ test.each([
   ['between', 'a123b456c'],
   ['around', '1a23b4c56'],
 ] as const)('padding %s the items keeps the order of both lists', (place, expected) => {
-  expect(among([...'abc'], [...'123456'], place).join('')).toBe(expected);
+  expect(among('abc'.split(''), '123456'.split(''), place).join('')).toBe(expected);
 });
 
 /** Its first case fails with more than `limit` other keys. The second has another bug of the same property. */
@@ -86,4 +86,19 @@ test('a failure that needs little or no padding has no threshold', async () => {
   const [little, none] = [await shrunkOf(failsAbove(1)), await shrunkOf(failsAbove(-1))];
   expect([little.threshold, little.variation.settings]).toEqual([undefined, { padding: 2 }]);
   expect([none.threshold, none.variation.settings]).toEqual([undefined, {}]);
+});
+
+test('there is no threshold if a smaller run fails in another way, and both need an earlier part', async () => {
+  const scenario: Scenario = {
+    ...failsAbove(0),
+    async run(context) {
+      let isPrepared = false;
+      await context.part(() => void (isPrepared = true));
+      await context.part(() => {
+        const isLarge = padding(context, 'other keys') > 100;
+        if (isPrepared) throw violation(isLarge ? 'never both' : 'log', 'wrong');
+      });
+    },
+  };
+  expect((await shrunkOf(scenario)).threshold).toBeUndefined();
 });

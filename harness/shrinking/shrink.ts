@@ -199,8 +199,7 @@ class Search {
 
   /** Gives each size that the scenario declares the smallest value with which the run still fails. */
   async reduceSizes(): Promise<void> {
-    // Otherwise each candidate that passes the first part would run all later ones.
-    const part = this.best.part === 1 ? 1 : this.variation.part;
+    const part = this.partOfCandidates();
     for (const name of Object.keys(this.best.inputs.sizes)) await this.reduceSize(name, part);
     const { settings, inputs } = this.best;
     const largest = Math.max(1, ...Object.values(inputs.sizes));
@@ -208,6 +207,11 @@ class Search {
     // A report shows the setting. No input has more padding than this, so the run stays the same.
     this.variation = { ...this.variation, settings: { ...settings, [PADDING.name]: largest } };
     this.best = { ...this.best, settings: this.variation.settings! };
+  }
+
+  /** The only part that a run with other sizes needs. Otherwise one that passes the first part would run all others. */
+  private partOfCandidates(): number | undefined {
+    return this.best.part === 1 ? 1 : this.variation.part;
   }
 
   /** Doubles the size until the run fails, and then bisects. So no candidate is much larger than the result. */
@@ -228,13 +232,14 @@ class Search {
    * reductions may have moved the threshold, and a candidate may have been stopped or have failed in another way.
    */
   private async findThreshold(): Promise<SizeThreshold | undefined> {
-    const { seed, part, inputs } = this.best;
+    const { seed, inputs } = this.best;
+    const part = this.partOfCandidates();
     for (const [name, failsWith] of Object.entries(inputs.sizes)) {
       // The run of a replay file is shrunk already.
       const passesWith = this.options.variation?.sizes?.[name] === undefined ? this.tooSmall.get(name) : failsWith - 1;
       if (passesWith === undefined || passesWith < SMALL_SIZE_MAX || passesWith >= failsWith) continue;
       const sizes = { ...this.variation.sizes, [name]: passesWith };
-      const variation = { ...this.variation, ...(part > 0 && { part }), sizes };
+      const variation = { ...this.variation, ...(part && { part }), sizes };
       const { failure } = await this.run(seed, variation, { keepEvents: false, maxEvents: Infinity });
       if (failure === undefined) return { name, passesWith, failsWith };
     }

@@ -1,5 +1,6 @@
 /**
- * The four families of generated mutants that change data. Each turns a copy, or the read of a setting, into changes of the code.
+ * The four families of generated mutants that change data. Each turns a copy, or the read of a setting, into changes
+ * of the code.
  *
  * - `drop`: a copied field is absent, or has the zero value of its type.
  * - `cut`: bytes are zero after the 32nd, a number keeps 32 bits, a bigint goes through `Number`, and a list keeps its

@@ -126,7 +126,8 @@ function inSandbox(command: string): Promise<string> {
     `require('../../checkout/reference/lab1/raw-api.ts');
     require('../../checkout/${PART}/second-solution/properties.ts');
     const { findSandbox } = require('../../checkout/teach/class/jobs/sandbox.ts');
-    const [program, ...words] = findSandbox().sandbox.wrap(process.cwd() + '/job', ${JSON.stringify(['sh', '-c', command])});
+    const command = ${JSON.stringify(['sh', '-c', command])};
+    const [program, ...words] = findSandbox().sandbox.wrap(process.cwd() + '/job', command);
     require('node:child_process').execFileSync(program, words, { stdio: 'inherit' });`,
   );
   return user.output('node -r ./checkout/harness/typescript/register.js job/labs/run.js');

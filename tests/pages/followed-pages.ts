@@ -143,6 +143,7 @@ export const NOT_WALKED: Readonly<Record<string, string>> = {
   'CONTRIBUTING.md': 'its commands run the checks of CI',
   'grader/mutants/README.md': "its commands change the checkout, and need a contributor's edit",
   'tools/stubs/README.md': "its commands change the checkout, and need a contributor's edit",
+  'tools/release/README.md': 'its commands record a release, or run only tar',
   'docs/cluster-operation.md#several-machines': 'tests/operations/several-machines.product.test.ts',
   'docs/exam.md': 'tests/cli/exam.nightly.test.ts, because each sheet takes several seconds',
   'docs/lab6b.md#run-a-blog-on-your-database': `the reader works in a browser; ${SITES}, but with its own commands`,

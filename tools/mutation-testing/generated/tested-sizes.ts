@@ -5,6 +5,7 @@ import { testsOf } from '#grader/catalogue/suites';
 import { PREWRITE_KEYS, RESOLVED_LOCKS, SCANNED_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import { PADDING } from '#harness/scenario/padding';
 import { hashText } from '#harness/trace/hash';
+import { raftConfigWithDefaults } from '#kit/raft/config';
 import type { FamilyChange } from '#teach/mutation-operators/families';
 
 /** Constants, and lists of the members of a group. They have a few items in every cluster. */
@@ -13,10 +14,18 @@ const SHORT_LIST = /^(?:[A-Z_]+|members(?:Of)?|others|peers|progress|group|ids|a
 /** How often a message gets lost in a long failure. */
 const REPEATED_FAILURES = 200;
 
+const { maxInflightAppends } = raftConfigWithDefaults({
+  id: 1,
+  members: [1],
+  electionTicks: 10,
+  heartbeatTicks: 1,
+  random: () => 0,
+});
+
 /** The inputs that are tested with less than the largest padding of their part, by `part/function-label`. */
 const SHORTER_INPUTS: readonly (readonly [name: RegExp, size: number])[] = [
   // A cluster gives no more.
-  [/^lab2ab\/(?:sendAppends|updateProgress)-/, 4_200],
+  [/^lab2ab\/(?:sendAppends|updateProgress)-/, maxInflightAppends],
   [/^lab4.\/kv(?:Prewrite|Commit|BatchRollback)-/, PREWRITE_KEYS],
   [/^lab4c\/(?:kvScan|readInOnePass)-/, SCANNED_KEYS],
   [/^lab4c\/kvResolveLock-/, RESOLVED_LOCKS],

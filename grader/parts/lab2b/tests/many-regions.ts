@@ -163,6 +163,7 @@ async function handleMany(context: ScenarioContext): Promise<void> {
       PROPERTY,
       () => `${what}. Expected that region ${regionId} sends ${quantity(expected, 'message')}, found ${sent.length}.`,
     );
+    check(!raft.hasReady(), PROPERTY, () => `${what}. Expected a call of advance for region ${regionId}, found none.`);
   }
 }
 

@@ -1,7 +1,7 @@
 /**
  * Goal: a region can have more keys than a call can have arguments, so `batch.push(...operations)` overflows the stack.
- * Method: a snapshot with that many keys replaces as many old ones. A real engine would need seconds for them, so the
- * old keys are computed, and the operations of the batch are not applied.
+ * Method: one snapshot replaces that many keys, and another has as many. A real engine would need seconds for them, so
+ * the old keys are computed, and the operations of the batch are not applied.
  */
 import { check, checkBytes } from '#harness/scenario/check';
 import type { NodeCode } from '#harness/scenario/node-code';
@@ -22,31 +22,41 @@ const KEYS = 130_000;
 const CF = 'default';
 const PROPERTY = 'installing a snapshot';
 
-/** The old keys that the snapshot has too. Every second one keeps its empty value. */
-const SHARED = [0, 1, KEYS / 2, KEYS / 2 + 1, KEYS - 2, KEYS - 1].map((number) => ({
-  cf: CF,
-  key: numberedKey('c', number),
-  value: new Uint8Array(number % 2),
-}));
+/** The number of old keys that the snapshot has too. */
+const SHARED = 6;
 
+/** One side is small each time, so that a solution may search the snapshot for each old key. */
 export async function installsHugeRegion(code: NodeCode): Promise<void> {
+  await install(code, { oldKeys: KEYS, newKeys: 0 });
+  await install(code, { oldKeys: SHARED, newKeys: KEYS });
+}
+
+async function install(code: NodeCode, { oldKeys, newKeys }: { oldKeys: number; newKeys: number }): Promise<void> {
+  // Every second one keeps its empty value.
+  const shared = [0, 1, oldKeys / 2 - 1, oldKeys / 2, oldKeys - 2, oldKeys - 1].map((number) => ({
+    cf: CF,
+    key: numberedKey('c', number),
+    value: new Uint8Array(number % 2),
+  }));
   const fresh = code.fresh();
   const peer = await loadPeer(fresh, (await engineWith(diskBefore())).view());
-  const engine = new RecordedEngine(new CheckedEngine({ open() {}, write() {}, view: () => OLD_DATA, close() {} }));
+  const view = (): BackendView => oldData(oldKeys);
+  const engine = new RecordedEngine(new CheckedEngine({ open() {}, write() {}, view, close() {} }));
   await engine.open();
-  const snapshot = restoreRaft(peer, { index: 20, term: 4 }, REGION, snapshotData());
+  const data = concatBytes(encodeSnapshotRegion(REGION), encodeSnapshotEntries(shared), encodeNewKeys(newKeys));
+  const snapshot = restoreRaft(peer, { index: 20, term: 4 }, REGION, data);
   const batch: WriteOperation[] = [];
   await fresh.load('#labs/lab2c/install-snapshot').installSnapshot(engine.view(), peer, snapshot, batch);
   const operations = batch.filter(({ cf }) => cf === CF);
-  const what = `A snapshot with ${KEYS + SHARED.length} keys replaced ${KEYS} keys, of which it has ${SHARED.length}`;
+  const what = `A snapshot with ${newKeys + SHARED} keys replaced ${oldKeys} keys, of which it has ${SHARED}`;
   for (const [type, expected] of [
-    ['delete', KEYS - SHARED.length],
-    ['put', KEYS],
+    ['delete', oldKeys - SHARED],
+    ['put', newKeys],
   ] as const) {
     const { length } = operations.filter((operation) => operation.type === type);
     check(length >= expected, PROPERTY, () => `${what}. Expected ${expected} ${type}s of data, found ${length}.`);
   }
-  for (const { key, value } of SHARED) {
+  for (const { key, value } of shared) {
     // The old value stays if the batch does not change the key.
     const last = operations.findLast((operation) => equalBytes(operation.key, key)) ?? { value: EMPTY_BYTES };
     const found = 'value' in last ? last.value : undefined;
@@ -63,27 +73,29 @@ function numberedKey(letter: 'c' | 'd', number: number): Uint8Array {
 }
 
 /** Encoding is slow, so one encoded entry is repeated. Its value is empty, so it ends with its key. */
-function snapshotData(): Uint8Array {
+function encodeNewKeys(count: number): Uint8Array {
   const entry = encodeSnapshotEntries([{ cf: CF, key: numberedKey('d', 0), value: EMPTY_BYTES }]);
-  const entries = new Uint8Array(KEYS * entry.length);
-  for (let i = 0; i < KEYS; i++) {
+  const entries = new Uint8Array(count * entry.length);
+  for (let i = 0; i < count; i++) {
     entries.set(entry, i * entry.length);
     entries.set(numberedKey('d', i), (i + 1) * entry.length - 4);
   }
-  return concatBytes(encodeSnapshotRegion(REGION), encodeSnapshotEntries(SHARED), entries);
+  return entries;
 }
 
-const OLD_DATA: BackendView = {
-  get(cf, key) {
-    const number = oldKeysBefore(key);
-    return cf === CF && number < KEYS && equalBytes(key, numberedKey('c', number)) ? EMPTY_BYTES : undefined;
-  },
-  cursor: (cf, range) => (cf === CF ? oldKeysIn(range) : { next: () => undefined, close() {} }),
-  close() {},
-};
+function oldData(count: number): BackendView {
+  return {
+    get(cf, key) {
+      const number = oldKeysBefore(key, count);
+      return cf === CF && number < count && equalBytes(key, numberedKey('c', number)) ? EMPTY_BYTES : undefined;
+    },
+    cursor: (cf, range) => (cf === CF ? oldKeysIn(range, count) : { next: () => undefined, close() {} }),
+    close() {},
+  };
+}
 
-function oldKeysIn({ start, end, isDescending }: IteratorRange): BackendCursor {
-  let [low, high] = [oldKeysBefore(start ?? EMPTY_BYTES), end === undefined ? KEYS : oldKeysBefore(end)];
+function oldKeysIn({ start, end, isDescending }: IteratorRange, count: number): BackendCursor {
+  let [low, high] = [oldKeysBefore(start ?? EMPTY_BYTES, count), end === undefined ? count : oldKeysBefore(end, count)];
   return {
     next() {
       if (low >= high) return undefined;
@@ -93,8 +105,8 @@ function oldKeysIn({ start, end, isDescending }: IteratorRange): BackendCursor {
   };
 }
 
-function oldKeysBefore(key: Uint8Array): number {
-  let [low, high] = [0, KEYS];
+function oldKeysBefore(key: Uint8Array, count: number): number {
+  let [low, high] = [0, count];
   while (low < high) {
     const middle = (low + high) >> 1;
     if (compareBytes(numberedKey('c', middle), key) < 0) low = middle + 1;

@@ -53,7 +53,7 @@ class BusyLeader {
   }
 }
 
-/** The command is refused while the leader transfers its leadership. That transfer fails, so it must then be proposed. */
+/** The command is refused while the leader transfers its leadership. After that has failed, it must be proposed. */
 function proposesAtLast(leader: BusyLeader, request: AdminRequest, name: string, property: Property): void {
   const { peer, puts, attempts } = leader;
   peer.raft.isTransferring = true;
