@@ -20,7 +20,7 @@ import { raftConfigWithDefaults } from '#kit/raft/config';
 import { type Copy, type Shape, copiesIn, shapeOf } from './copies';
 
 export interface FamilyChange {
-  /** The last three are in `thresholds.ts`. */
+  /** Only the zoo makes the last three: see `tools/mutation-testing/generated/thresholds.ts`. */
   readonly family: 'drop' | 'cut' | 'fix' | 'reuse' | 'stop' | 'skip' | 'giveUp';
   /** The type of the copy that is cut. */
   readonly shape?: Shape;

@@ -14,9 +14,9 @@ import { PROJECT_ROOT } from '#grader/root';
 import { PARTS, type Part } from '#kit/parts';
 import { withSlashes } from '#server/system/paths';
 import { type FamilyChange, familyChanges, helpersOf, replacementOf } from '#teach/mutation-operators/families';
-import { thresholdChanges } from '#teach/mutation-operators/thresholds';
 
 import { thresholdOf } from './tested-sizes';
+import { thresholdChanges } from './thresholds';
 
 /** In lab 7 students choose the design, so the reference says little about their mistakes. */
 export const MUTATED_PARTS: readonly Part[] = PARTS.filter(({ entryPoints }) => entryPoints === undefined);

@@ -8,9 +8,8 @@
 import ts from 'typescript';
 
 import { descendants } from '#grader/diagnosis/javascript-slips/syntax';
-
-import { lastName, shapeOf } from './copies';
-import type { FamilyChange } from './families';
+import { lastName, shapeOf } from '#teach/mutation-operators/copies';
+import type { FamilyChange } from '#teach/mutation-operators/families';
 
 /** Chooses N for the list, the loop or the message with this label. `undefined` if it should get no mutant. */
 export type Threshold = (family: FamilyChange['family'], label: string) => number | undefined;
