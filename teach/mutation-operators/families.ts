@@ -1,5 +1,6 @@
 /**
- * The four families of generated mutants that change data. Each turns a copy, or the read of a setting, into changes of the code.
+ * The four families of generated mutants that change data. Each turns a copy, or the read of a setting, into changes
+ * of the code.
  *
  * - `drop`: a copied field is absent, or has the zero value of its type.
  * - `cut`: bytes are zero after the 32nd, a number keeps 32 bits, a bigint goes through `Number`, and a list keeps its
@@ -19,7 +20,7 @@ import { raftConfigWithDefaults } from '#kit/raft/config';
 import { type Copy, type Shape, copiesIn, shapeOf } from './copies';
 
 export interface FamilyChange {
-  /** The last three are in `thresholds.ts`. */
+  /** Only the zoo makes the last three: see `tools/mutation-testing/generated/thresholds.ts`. */
   readonly family: 'drop' | 'cut' | 'fix' | 'reuse' | 'stop' | 'skip' | 'giveUp';
   /** The type of the copy that is cut. */
   readonly shape?: Shape;
