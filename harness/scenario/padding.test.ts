@@ -102,3 +102,9 @@ test('there is no threshold if a smaller run fails in another way, and both need
   };
   expect((await shrunkOf(scenario)).threshold).toBeUndefined();
 });
+
+test('settings that do not matter are reset, even if the sizes have used up the budget', async () => {
+  const other = { name: 'other', meaning: 'It changes nothing.', default: false, values: [true] };
+  const { variation } = await shrunkOf({ ...failsAbove(5_000), settings: [PADDING, other] }, { maxEvents: 2_100 });
+  expect(variation.settings).toEqual({ padding: PADDING_MAX });
+});

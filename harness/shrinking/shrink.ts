@@ -112,6 +112,7 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   await search.leaveOutParts();
   // A run with large inputs is expensive, so the sizes come before all other reductions.
   await search.reduceSizes();
+  await search.keepOnlyPadding();
   await search.resetSettings();
   await search.findSmall();
   await search.isolateTactic();
@@ -207,6 +208,19 @@ class Search {
     // A report shows the setting. No input has more padding than this, so the run stays the same.
     this.variation = { ...this.variation, settings: { ...settings, [PADDING.name]: largest } };
     this.best = { ...this.best, settings: this.variation.settings! };
+  }
+
+  /**
+   * Most padded cases need no other setting. This run is not charged, because the sizes may have used up the budget,
+   * and a report would then list settings that do not matter.
+   */
+  async keepOnlyPadding(): Promise<void> {
+    const { seed, settings, events } = this.best;
+    const { [PADDING.name]: amount, ...others } = settings;
+    if (amount === undefined || Object.keys(others).length === 0 || this.options.maxEvents === 0) return;
+    const variation = { ...this.variation, settings: { [PADDING.name]: amount } };
+    const maxEvents = Math.max(EVENTS_ALLOWED_MIN, events);
+    this.accept(await this.run(seed, variation, { keepEvents: false, maxEvents }), variation);
   }
 
   /** The only part that a run with other sizes needs. Otherwise one that passes the first part would run all others. */
@@ -407,6 +421,11 @@ class Search {
     this.runs++;
     // A scripted test can make thousands of calls and checks in a few events.
     this.spent += Math.ceil(costSince(start) / STEP_COST) + RUN_COST;
+    return this.accept(run, variation);
+  }
+
+  /** Makes a run the best one if it violates the property, and returns whether it does. */
+  private accept(run: RunResult, variation: RunVariation): boolean {
     if (!isSameFailure(run.failure, this.options.run.failure) || hasOtherSizes(run, this.best)) return false;
     this.best = run;
     // Pin the list of operations. Otherwise a later candidate that runs for longer would execute more operations.

@@ -145,8 +145,8 @@ async function repeatedConflicts(table: BackfilledTable, context: ScenarioContex
 }
 
 /**
- * Each of at least 40 rows causes four conflicts. The total exceeds the limit on consecutive conflicts, so the backfill must
- * reset its count after each commit.
+ * Each of at least 40 rows causes four conflicts. The total exceeds the limit on consecutive conflicts, so the
+ * backfill must reset its count after each commit.
  */
 async function busyNeighbours(table: BackfilledTable, context: ScenarioContext): Promise<void> {
   const conflicts = new Map<number, number>();

@@ -29,8 +29,8 @@ const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: millWheel('exactly-once del
 const TRANSACTIONS = 20;
 
 /**
- * The id of the stream of random numbers that decides whether the `severalTargets` scenario runs. It is large, so that it
- * differs from the other streams, which are numbered by round.
+ * The id of the stream of random numbers that decides whether the `severalTargets` scenario runs. It is large, so
+ * that it differs from the other streams, which are numbered by round.
  */
 const SEVERAL_TARGETS = 1_000_000;
 const CHOICE: Purpose = purpose('changes: copying');

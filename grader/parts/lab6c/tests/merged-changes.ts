@@ -108,7 +108,7 @@ async function orderOfBytes(context: ScenarioContext): Promise<void> {
   merger.expectTake(transactionsOf(changes), 10n, 'order of changes', why);
 }
 
-/** For each kind of padding. With more, a plain merger that compares each change with all waiting ones would time out. */
+/** For each kind of padding. With more, a merger that compares each change with all waiting ones would time out. */
 const CHANGES_MAX = 2_750;
 
 /** Many changes wait for a slow range, and then arrive a second time in an answer for all keys. */

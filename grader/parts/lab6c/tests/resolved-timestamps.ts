@@ -196,7 +196,7 @@ async function manyLocks(context: ScenarioContext): Promise<void> {
   }
   await region.apply(lockedBy('y', 60n), lockedBy('z', 50n), unlocked('x'));
   const feeds = [first, region.feed()];
-  const why = `Transaction 70 has locked ${quantity(others.length, 'key')}. Then 60 has locked "y", and 50 has locked "z".`;
+  const why = `Transaction 70 has locked ${quantity(others.length, 'key')}. Then 60 locked "y", and 50 locked "z".`;
   for (const feed of feeds) await feed.expectResolved(50n, why);
   await region.apply(unlocked('z'));
   for (const feed of feeds) await feed.expectResolved(60n, `${why} Now "z" is unlocked.`);
