@@ -8,7 +8,7 @@ import { nearValues } from '#grader/parts/scenarios/near-duplicates';
 import type { RawNode } from '#cluster/raw-node';
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { checkScan } from '#grader/parts/scenarios/store/check-scan';
-import { MIB, largeEntry, numberedEntries, putsOf } from '#grader/parts/scenarios/store/extreme-data';
+import { MIB, keysWithPrefixes, largeEntry, numberedEntries, putsOf } from '#grader/parts/scenarios/store/extreme-data';
 import {
   PLACES,
   RETRIES_MAX,
@@ -72,7 +72,7 @@ export async function handlesManyItems(context: ScenarioContext): Promise<void> 
   const meter = new DiskMeter(context.simulation);
   const engine = new RecordedEngine(meter.watch(new MemEngine()));
   const node = await start(context, engine.view());
-  const small = numberedEntries('f', padding(context, 'other puts', BATCH_MAX));
+  const small = keysWithPrefixes(padding(context, 'other puts', BATCH_MAX));
   const large = largeEntry('large', hasLargest(context, PADDING) ? MAX_BATCH_BYTES + 1 : 1);
   const batch = inAllPlaces((place) => rewrites(place).flat(), putsOf('default', [large, ...small]));
   await node.storage.write(rewrittenData());
@@ -176,28 +176,39 @@ function writesWithOperations(engine: RecordedEngine, first: number): RecordedWr
 const WRITES_IN_FLIGHT = 300;
 
 async function writeAll(
+  engine: RecordedEngine,
   entries: readonly KeyValue[],
   what: string,
   write: (entry: KeyValue) => Promise<RawPutResponse>,
 ): Promise<void> {
-  for (let start = 0; start < entries.length; start += WRITES_IN_FLIGHT)
-    for (const response of await Promise.all(entries.slice(start, start + WRITES_IN_FLIGHT).map(write)))
-      checkDone(response, `${what}, one of up to ${WRITES_IN_FLIGHT} at the same time`);
+  for (let start = 0; start < entries.length; start += WRITES_IN_FLIGHT) {
+    const responses = await Promise.all(entries.slice(start, start + WRITES_IN_FLIGHT).map(write));
+    const one = `${what}, one of ${responses.length} at the same time`;
+    for (const response of responses) checkDone(response, one);
+    const last = engine.writes.findLast(({ batch, sync }) => sync || batch.length > 0);
+    check(
+      last?.sync === true,
+      'durability',
+      () => `${one}: expected that it is synced before the response; found no sync with or after the last write.`,
+      alwaysUnsafe,
+    );
+  }
 }
 
 /** Thousands of gets are in flight at the same time. The responses are checked when all have arrived. */
 async function answersMany(context: ScenarioContext, count: number): Promise<void> {
-  const node = await start(context, new MemEngine());
+  const engine = new RecordedEngine(new MemEngine());
+  const node = await start(context, engine.view());
   const entries = [largeEntry('large 1', MIB), largeEntry('large 2', MIB + 1), ...numberedEntries('s', count)];
   const among = `one of ${entries.length} at the same time`;
-  await writeAll(entries, 'a put', (entry) => node.rawPut({ ...entry, cf: '' }));
+  await writeAll(engine, entries, 'a put', (entry) => node.rawPut({ ...entry, cf: '' }));
   const responses = await Promise.all(entries.map(({ key }) => node.rawGet({ key, cf: '' })));
   for (const [i, { key, value }] of entries.entries()) {
     const what = `get ${printBytes(key)}, ${among}`;
     checkDone(responses[i], what);
     checkBytes(valueIn(responses[i]!, what), value, 'last put', what, alwaysUnsafe);
   }
-  await writeAll(entries, 'a delete', ({ key }) => node.rawDelete({ key, cf: '' }));
+  await writeAll(engine, entries, 'a delete', ({ key }) => node.rawDelete({ key, cf: '' }));
   await expectScan(node, 1, [], `after ${entries.length} deletes`);
 }
 

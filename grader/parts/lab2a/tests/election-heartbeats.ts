@@ -11,7 +11,7 @@ import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 import { quantity } from '#kit/quantity';
 
 import { heartbeatsAfterChanges, heartbeatsOfLeader, LATER_PARTS } from './election-later-parts';
-import { followsForLong, leadsSilentMember } from './election-long-failures';
+import { followsForLong, leadsSilentMember, leadsWithBacklog } from './election-long-failures';
 import { hasRestartedTimer } from './election-ticks';
 
 const PROPERTY = 'heartbeats';
@@ -44,6 +44,10 @@ export const heartbeats = gradedTest('lab2aa', 'heartbeats', {
       isPart: true,
     }),
     testCase('A follower answers every heartbeat, and notices when they stop', followsForLong, {
+      onlyWith: PADDING,
+      isPart: true,
+    }),
+    testCase('Elections, heartbeats and quorum checks are on time with a huge log', leadsWithBacklog, {
       onlyWith: PADDING,
       isPart: true,
     }),

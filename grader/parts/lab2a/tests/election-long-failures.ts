@@ -2,8 +2,9 @@
  * Goal: a node never gives up, and follows the same rules after a long time as at the start. Method: one node among
  * fake members stays in the same situation for thousands of ticks. Then the situation changes, and the node must react.
  */
+import { storageOfLog } from '#grader/parts/scenarios/raft/extremes';
 import { storageWith } from '#grader/parts/scenarios/raft/fake-messages';
-import { REPETITIONS_MAX } from '#grader/parts/scenarios/raft/padded-log';
+import { PaddedLog, REPETITIONS_MAX } from '#grader/parts/scenarios/raft/padded-log';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
 import { check } from '#harness/scenario/check';
@@ -14,9 +15,14 @@ import type { Property } from '#harness/verdict/property';
 import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-function startNode(context: ScenarioContext, property: Property, checkQuorum = true): Promise<ScriptedNode> {
+function startNode(
+  context: ScenarioContext,
+  property: Property,
+  checkQuorum = true,
+  storage = storageWith([1, 1]),
+): Promise<ScriptedNode> {
   const config = { replicates: false, heartbeatTicks: HEARTBEAT_TICKS, checkQuorum };
-  return ScriptedNode.start(context, { storage: storageWith([1, 1]), property, config });
+  return ScriptedNode.start(context, { storage, property, config });
 }
 
 function isSent(messages: readonly Message[], type: MessageType, receiver: number): boolean {
@@ -36,6 +42,20 @@ export async function leadsSilentMember(context: ScenarioContext, checkQuorum: b
   if (!checkQuorum) return;
   for (let tick = 0; tick < 2 * ELECTION_TICKS && node.status.role === 'leader'; tick++) node.tick(1);
   node.expectStatus({ role: 'follower' }, `${silence}. Later nobody responded for ${2 * ELECTION_TICKS} ticks`);
+}
+
+/** The size of a backlog changes no timer. Its entries are not committed, or they are committed and not applied. */
+export async function leadsWithBacklog(context: ScenarioContext): Promise<void> {
+  const entries = new PaddedLog(context, 1).entries([1, 1]);
+  for (const commit of [0, entries.length]) {
+    const node = await startNode(context, 'quorum check', true, storageOfLog(entries, commit));
+    const log = `Node 1 has ${entries.length} ${commit === 0 ? 'uncommitted' : 'unapplied'} entries`;
+    awaitElection(node, () => `${log}, and no leader`);
+    node.win();
+    lead(node, 3 * ELECTION_TICKS, [2]);
+    for (let tick = 0; tick < 2 * ELECTION_TICKS && node.status.role === 'leader'; tick++) node.tick(1);
+    node.expectStatus({ role: 'follower' }, `${log}. While it led, nobody responded for ${2 * ELECTION_TICKS} ticks`);
+  }
 }
 
 /** Node 1 must stay the leader, and send heartbeats to both followers in each interval. */

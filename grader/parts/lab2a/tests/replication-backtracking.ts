@@ -3,11 +3,14 @@ import { paper } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { PADDING, padding } from '#harness/scenario/padding';
 import { check } from '#harness/scenario/check';
+import { alwaysUnsafe } from '#harness/verdict/cause';
 import { makeEntry } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
 import { storageOfLog } from '#grader/parts/scenarios/raft/extremes';
 import { repeated, storageWith } from '#grader/parts/scenarios/raft/fake-messages';
+import { PaddedLog, describeRuns } from '#grader/parts/scenarios/raft/padded-log';
 import { ELECTION_TICKS, ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
+import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
 
 const PROPERTY = 'backtracking';
 
@@ -56,6 +59,11 @@ export const backtracking = gradedTest('lab2ab', 'backtracking', {
     testCase('A follower whose log differs in many entries needs few messages', catchUp, { each: LOGS }),
     testCase('A follower also catches up if a huge part of its log conflicts', replacesHugeLog, {
       each: [2, 4],
+      onlyWith: PADDING,
+      isPart: true,
+    }),
+    testCase('A rejection proves no match, however far behind the follower is', distrustsRejection, {
+      each: [1, 2, 3],
       onlyWith: PADDING,
       isPart: true,
     }),
@@ -114,4 +122,30 @@ async function replacesHugeLog(context: ScenarioContext, followerTerm: number): 
   const budget = BUDGET * Math.ceil(length / 1_000);
   const found = 2 * group.sent.filter(({ msgType, to }) => msgType === MessageType.MsgAppend && to === 2).length;
   check(found <= budget, PROPERTY, () => `${what}. Expected at most ${budget} appends and responses, found ${found}.`);
+}
+
+/**
+ * The leader has 1@1 2@3 3@3, and node 2 has 1@1 2@2. So the padding is among the entries that match, those that
+ * conflict, or those that node 2 lacks.
+ */
+async function distrustsRejection(context: ScenarioContext, long: number): Promise<void> {
+  const log = new PaddedLog(context, long);
+  const entries = log.entries([1, 3, 3]);
+  const node = await ScriptedNode.start(context, { storage: storageOfLog(entries), property: PROPERTY });
+  node.win();
+  node.answer(MessageType.MsgAppendResponse, 2, { reject: true, index: log.index(2), logTerm: 2 });
+  const { match, next } = node.node.inspect().progress.get(2)!;
+  const what = `A new leader has ${describeRuns(entries)}. Node 2 rejected its probe, and named ${log.index(2)}@2`;
+  check(
+    match <= log.index(1),
+    PROPERTY,
+    () => `${what}. Expected at most ${log.index(1)} as its match, found ${match}.`,
+    // A heartbeat then commits the follower's conflicting entry.
+    alwaysUnsafe,
+  );
+  check(
+    next <= log.index(2) + 1,
+    PROPERTY,
+    () => `${what}. Expected no later next than ${log.index(2) + 1}, found ${next}.`,
+  );
 }

@@ -23,27 +23,37 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import { expectLog, handleAtOnce, proposeDirectly } from './one-round';
 
 /**
- * A leader without a majority collects proposals. The next leader keeps the first two, and replaces the others with one
- * entry. Then this peer leads again, so a new proposal has the index of a lost one.
+ * A leader without a majority collects proposals, which replace a short log on its disk. The next leader keeps the
+ * first two, and replaces the others with one entry. Then this peer leads again, so a new proposal has the index of a
+ * lost one.
  */
 export async function replacesLongLog(context: ScenarioContext): Promise<void> {
   const [store, peer] = [await ScriptedStore.start(context), new FakePeer(1)];
   const { raft } = peer;
   const command = writeRequest(deleteOperation('k'));
+  raft.follow(
+    peer.on(2),
+    1,
+    [1, 2, 3, 4].map((index) => makeEntry(1, index)),
+  );
+  await store.handle(peer);
+  raft.follow(peer.on(3), 2, [makeEntry(2, 1)]);
+  raft.lead(3);
   const old = Array.from({ length: 3 + padding(context, 'other proposals') }, (_, i) => {
-    const callback = new FakeCallback(`The delete that was proposed as ${i + 1}@1`);
+    const callback = new FakeCallback(`The delete that was proposed as ${i + 3}@3`);
     proposeDirectly(store, peer, command, callback);
     return callback;
   });
-  await handleAtOnce(store, peer, `A ready had ${old.length} entries`);
-  raft.follow(peer.on(2), 2, [makeEntry(2, 3)]);
-  const replaced = `One entry replaced the entries 3 to ${old.length}`;
+  const written = `A ready with ${raft.entries.length} entries replaced the 4 entries on disk`;
+  await handleAtOnce(store, peer, written);
+  raft.follow(peer.on(2), 4, [makeEntry(4, 5)]);
+  const replaced = `${written}. Then one entry replaced those from 5 on`;
   await handleAtOnce(store, peer, replaced);
   expectLog(store, peer, replaced);
-  raft.lead(3);
-  const later = store.propose(peer, command, 'The delete that was proposed as 5@3');
+  raft.lead(5);
+  const later = store.propose(peer, command, 'The delete that was proposed as 7@5');
   for (const callback of old) callback.expectNothingYet('nothing is committed, and another store can have its entry');
-  raft.commit(4);
+  raft.commit(6);
   await store.handle(peer);
   for (const callback of old.slice(0, 2)) callback.expectDone('its entry is committed and applied');
   for (const callback of old.slice(2)) callback.expectStale('an entry of a later term is applied before it');

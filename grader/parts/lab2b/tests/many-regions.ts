@@ -5,6 +5,8 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { quantity } from '#kit/quantity';
+import { RAFT_COLUMN_FAMILY, raftStateKey } from '#kit/store/layout';
+import { decodeRaftState } from '#kit/store/records';
 import { type Message, MessageType } from '#kit/wire/raft';
 import { skipsEntries } from '#grader/parts/scenarios/store/applied-state';
 import { putOperation, readRequest, writeRequest } from '#grader/parts/scenarios/store/commands';
@@ -145,9 +147,9 @@ async function handleMany(context: ScenarioContext): Promise<void> {
     const message = (): Message => makeMessage(MessageType.MsgHeartbeat, peer.on(2), { from: self.id, term: 1 });
     raft.queue(...Array.from({ length: regionId === count ? count : 1 }, message));
   }
-  await store.handle(...peers);
-  const { length: writes } = store.engine.writes.filter(({ batch }) => batch.length > 0);
   const what = `${quantity(count, 'region')} had an entry that was committed, and messages`;
+  await handleBeforeSending(store, peers, what);
+  const { length: writes } = store.engine.writes.filter(({ batch }) => batch.length > 0);
   check(writes <= 2, PROPERTY, () => `${what}. Expected at most two writes, found ${writes}.`);
   for (const { regionId, raft, sent } of peers) {
     const { appliedIndex } = readRegion(store.disk.tree, regionId).applyState;
@@ -163,6 +165,38 @@ async function handleMany(context: ScenarioContext): Promise<void> {
       () => `${what}. Expected that region ${regionId} sends ${quantity(expected, 'message')}, found ${sent.length}.`,
     );
   }
+  await voteTogether(store, peers);
+}
+
+/** When a store fails, all regions that it has led hold elections at once. Their readies have no entries. */
+async function voteTogether(store: ScriptedStore, peers: readonly FakePeer[]): Promise<void> {
+  for (const peer of peers) {
+    const { raft, self } = peer;
+    raft.follow(0, 2);
+    raft.vote = peer.on(2);
+    raft.queue(makeMessage(MessageType.MsgRequestVoteResponse, raft.vote, { from: self.id, term: 2 }));
+  }
+  const what = `${quantity(peers.length, 'region')} had only a vote and its message`;
+  await handleBeforeSending(store, peers, what);
+  for (const { regionId, raft } of peers) {
+    const { vote } = decodeRaftState(store.disk.tree.get(RAFT_COLUMN_FAMILY, raftStateKey(regionId))).hardState;
+    check(
+      vote === raft.vote,
+      PROPERTY,
+      () => `${what}. Expected the vote for ${raft.vote} of region ${regionId} on disk, found ${vote}.`,
+      alwaysUnsafe,
+    );
+  }
+}
+
+async function handleBeforeSending(store: ScriptedStore, peers: readonly FakePeer[], what: string): Promise<void> {
+  const { engine } = store;
+  const before = engine.writes.length;
+  let isDurable = false;
+  engine.onWritten = () => (isDurable ||= engine.writes.slice(before).some(({ sync }) => sync));
+  const early = (): string => `${what}. Expected no message before the synced write has completed, found one.`;
+  for (const peer of peers) peer.onSend = () => check(isDurable, 'durable before sent', early, alwaysUnsafe);
+  await store.handle(...peers);
 }
 
 /**

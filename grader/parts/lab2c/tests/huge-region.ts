@@ -8,6 +8,7 @@ import type { NodeCode } from '#harness/scenario/node-code';
 import { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { EMPTY_BYTES, compareBytes, concatBytes, equalBytes, printBytes } from '#kit/bytes';
+import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { IteratorRange, WriteOperation } from '#kit/engine';
 import { CheckedEngine } from '#kit/engines/checked-engine';
 import type { BackendCursor, BackendView } from '#kit/engines/engine-backend';
@@ -21,6 +22,9 @@ import { REGION } from './store-disk';
 const KEYS = 130_000;
 const CF = 'default';
 const PROPERTY = 'installing a snapshot';
+
+/** The number of old keys in each other family. The snapshot has them only in `CF`, and nothing in these families. */
+const OTHER_KEYS = 3;
 
 /** The old keys that the snapshot has too. Every second one keeps its empty value. */
 const SHARED = [0, 1, KEYS / 2, KEYS / 2 + 1, KEYS - 2, KEYS - 1].map((number) => ({
@@ -52,6 +56,18 @@ export async function installsHugeRegion(code: NodeCode): Promise<void> {
     const found = 'value' in last ? last.value : undefined;
     checkBytes(found, value, PROPERTY, `${what}. The value of ${printBytes(key)} after the batch`, alwaysUnsafe);
   }
+  const others = batch.filter(({ cf }) => cf !== CF);
+  for (const cf of DATA_COLUMN_FAMILIES.filter((family) => family !== CF))
+    for (let number = 0; number < OTHER_KEYS; number++) {
+      const key = numberedKey('c', number);
+      check(
+        others.findLast((operation) => operation.cf === cf && equalBytes(operation.key, key))?.type === 'delete',
+        PROPERTY,
+        () =>
+          `${what}. It has no key in the family "${cf}". Expected a delete of ${printBytes(key)} there, found none.`,
+        alwaysUnsafe,
+      );
+    }
 }
 
 /** The keys end with their number, in three bytes. The old ones begin with "c", and the new ones with "d". */
@@ -76,14 +92,22 @@ function snapshotData(): Uint8Array {
 const OLD_DATA: BackendView = {
   get(cf, key) {
     const number = oldKeysBefore(key);
-    return cf === CF && number < KEYS && equalBytes(key, numberedKey('c', number)) ? EMPTY_BYTES : undefined;
+    return number < oldKeysOf(cf) && equalBytes(key, numberedKey('c', number)) ? EMPTY_BYTES : undefined;
   },
-  cursor: (cf, range) => (cf === CF ? oldKeysIn(range) : { next: () => undefined, close() {} }),
+  cursor: (cf, range) => oldKeysIn(oldKeysOf(cf), range),
   close() {},
 };
 
-function oldKeysIn({ start, end, isDescending }: IteratorRange): BackendCursor {
-  let [low, high] = [oldKeysBefore(start ?? EMPTY_BYTES), end === undefined ? KEYS : oldKeysBefore(end)];
+function oldKeysOf(cf: string): number {
+  if (cf === CF) return KEYS;
+  return DATA_COLUMN_FAMILIES.some((family) => family === cf) ? OTHER_KEYS : 0;
+}
+
+function oldKeysIn(count: number, { start, end, isDescending }: IteratorRange): BackendCursor {
+  let [low, high] = [
+    oldKeysBefore(start ?? EMPTY_BYTES),
+    Math.min(count, end === undefined ? KEYS : oldKeysBefore(end)),
+  ];
   return {
     next() {
       if (low >= high) return undefined;

@@ -6,14 +6,14 @@ import type { Position } from '#grader/parts/lab2a/tests/log-settings';
 import { repeated, storageWith } from '#grader/parts/scenarios/raft/fake-messages';
 import { type ScriptedCode, loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { checkSameData } from '#grader/parts/scenarios/store/check-data';
-import { MIB, largeEntry, numberedEntries, putsOf } from '#grader/parts/scenarios/store/extreme-data';
+import { MIB, keysWithPrefixes, largeEntry, putsOf } from '#grader/parts/scenarios/store/extreme-data';
 import { LOG_PADDING, RETRIES_MAX, hasLargest } from '#grader/parts/scenarios/store/padded-writes';
 import { readEngine } from '#grader/parts/scenarios/store/read-disk';
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { compareBytes, concatBytes, keyId } from '#kit/bytes';
+import { compareBytes, keyId } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { KeyValue, WriteOperation } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';
@@ -99,17 +99,6 @@ export async function installsOverLongLog(context: ScenarioContext, code: Script
   checkSameData(tree, expected, property, what);
   proposals.expectAnswers(what);
 }
-
-/** Most keys are a prefix of the next one. Code that deletes in pages must not skip the longer keys. */
-function keysWithPrefixes(count: number): KeyValue[] {
-  const chainOf = ({ key, value }: KeyValue): KeyValue[] =>
-    Array.from({ length: CHAIN_LENGTH }, (_, zeros) => ({ key: concatBytes(key, new Uint8Array(zeros)), value }));
-  return numberedEntries('f', Math.ceil(count / CHAIN_LENGTH))
-    .flatMap(chainOf)
-    .slice(0, count);
-}
-
-const CHAIN_LENGTH = 50;
 
 /** @returns the entries in the order of a snapshot: by family, then by key */
 function withLocks(entries: readonly SnapshotEntry[], locks: readonly KeyValue[]): SnapshotEntry[] {

@@ -17,7 +17,7 @@ import { addNode, foundersStorage, logStart } from '#grader/parts/scenarios/raft
 
 import { needsRemainingMembers } from './candidate-removes';
 import { countsVotesInAnyOrder } from './drawn-election';
-import { findsChangeInHugeLog } from './huge-logs';
+import { findsChangeInHugeLog, followsHugeBacklog } from './huge-logs';
 import { waitsForLong } from './long-failures';
 import { MemberNode } from './member-node';
 import { SEARCHES, type Search, afterReplacedEntries } from './replaced-entries';
@@ -55,6 +55,9 @@ export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applyin
     testCase('Only the votes of a majority elect a candidate that applies a change', countsVotesInAnyOrder),
     testCase('A node that may not campaign waits, however long that takes', waitsForLong, {
       each: [false, true],
+      onlyWith: PADDING,
+    }),
+    testCase('mayCampaign follows a huge backlog as it grows and is applied', followsHugeBacklog, {
       onlyWith: PADDING,
     }),
   ],

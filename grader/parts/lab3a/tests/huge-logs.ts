@@ -10,6 +10,7 @@ import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { check, checkEqual, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
+import { quantity } from '#kit/quantity';
 import { MessageType } from '#kit/wire/raft';
 
 import { expectAccepted, expectTimeoutNow } from './expectations';
@@ -49,6 +50,26 @@ export async function findsChangeInHugeLog(context: ScenarioContext): Promise<vo
     node.answer(MessageType.MsgTimeoutNow, 2);
     node.expectStatus({ role: mustWait ? 'follower' : 'candidate' }, `${what}. A MsgTimeoutNow arrived`, about);
   }
+}
+
+/** A node is asked at every tick, so it could remember the answer for a backlog. But the backlog grows and shrinks. */
+export async function followsHugeBacklog(context: ScenarioContext): Promise<void> {
+  const log = paddedLog(context, 1);
+  const node = await MemberNode.start(context, { storage: storageOfLog(log.entries([1]), log.index(1)) });
+  const backlog = quantity(log.index(1), 'committed entry', 'committed entries');
+  const expect = (isAllowed: boolean, event: string): void => {
+    const lead = `A follower has not applied ${backlog}${event}. Expected mayCampaign to return`;
+    const about = () => ({ unsafe: !isAllowed });
+    checkEqual(node.node.mayCampaign(), isAllowed, 'campaigns of members', lead, undefined, about);
+  };
+  expect(true, '');
+  const index = log.index(2);
+  node.receive(1, [changeEntry(1, index, addNode(4))], index - 1);
+  expect(true, '. Then it receives a change');
+  node.answer(MessageType.MsgHeartbeat, 2, { commit: index });
+  expect(false, '. Then a change is committed');
+  node.applyBacklog();
+  expect(true, '. Then a change is committed, and it applies all entries');
 }
 
 /** The change is entry 2 of three. The leader has applied all entries before it, or none. */

@@ -186,6 +186,14 @@ async function amongManyKeys(context: ScenarioContext): Promise<void> {
     const what = `${operation.type} of ${printBytes(operation.key)}, with ${inside} ${place} it`;
     expectRefused(store, region, [operation.key], describe(region, undefined, what), { ...valid, requests });
   }
+  // The first key of a region is inside, also if the region has no start or no end.
+  for (const [open, first] of [
+    [makeRegion({ end: '' }), 'd'],
+    [makeRegion({ start: '' }), ''],
+  ] as const) {
+    const requests = among(putFor(open, first, '1').requests, valid.requests, 'around');
+    expectInside(store, open, first, `put of the first key, with ${inside} around it`, { ...valid, requests });
+  }
   const refused = store.checkEpoch(region, { ...valid, header: headerFor(region, { version: 3 }) });
   check(
     refused?.epochNotMatch !== undefined,

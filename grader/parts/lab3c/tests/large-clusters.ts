@@ -140,15 +140,20 @@ export async function heartbeatsAmongRegions(context: ScenarioContext): Promise<
     checkEqual(outcome(cluster.report(info)), outcome(isAccepted), property, `${what}. Expected that it is`);
     if (isAccepted) cluster.expectKnown(info, 'region heartbeats', what);
   };
-  const whole = { id: count + 1, confVer: 2, term: 2, stores: [1, 2, 3, 4, 5, 6, 7, 8, 9] };
+  const whole = { id: count + 1, confVer: 6, term: 2, stores: [1, 2, 3, 4, 5, 6, 7, 8, 9] };
   for (const [step, position] of [0, count >> 1, count - 1].entries()) {
     const own = { ...at(position), version: step + 2 };
     expect(true, 'region heartbeats', own, 'has a higher version');
     expect(true, 'region heartbeats', { ...own, size: 11 }, 'has only a new size');
-    expect(true, 'region heartbeats', { ...own, size: 11, pending: [] }, 'has only fewer pending peers');
-    expect(true, 'region heartbeats', { ...own, stores: [3, 1, 2], term: 3 }, 'has a new leader');
-    expect(false, 'deposed leaders', own, 'has a lower term');
-    expect(false, 'stale heartbeats', { ...own, term: 3, confVer: 1 }, 'has a lower confVer');
+    const caughtUp = { ...own, size: 11, pending: [] };
+    expect(true, 'region heartbeats', caughtUp, 'has only fewer pending peers');
+    const elected = { ...caughtUp, stores: [3, 1, 2], term: 3 };
+    expect(true, 'region heartbeats', elected, 'has only a new leader');
+    expect(false, 'deposed leaders', caughtUp, 'has a lower term');
+    expect(false, 'stale heartbeats', { ...elected, confVer: 1 }, 'has a lower confVer');
+    expect(true, 'region heartbeats', { ...elected, confVer: 3, stores: [3, 1, 2, 4] }, 'has only one more peer');
+    expect(true, 'region heartbeats', { ...elected, confVer: 4, stores: [3, 2, 4] }, 'has only one peer fewer');
+    expect(true, 'region heartbeats', { ...elected, confVer: 6, stores: [3, 4, 5] }, 'has only a moved peer');
     const why = `has all keys, and a lower version than region ${position + 1}`;
     expect(false, 'stale heartbeats', { ...whole, version: step + 1 }, why);
   }
@@ -158,7 +163,7 @@ export async function heartbeatsAmongRegions(context: ScenarioContext): Promise<
   expect(true, 'region heartbeats', next, `overlaps the last ${count - kept}, and has the highest version`);
   const replaced = `The scheduler knew ${count} regions, and a heartbeat has replaced the last ${count - kept}`;
   checkEqual(cluster.size, kept + 1, 'region heartbeats', `${replaced}. Expected as the number of known regions`);
-  cluster.expectSums(replaced);
+  cluster.expectSums(`${replaced}. Before that, three regions changed their sizes, leaders and peers`);
 }
 
 /** Regions are not merged, so a real heartbeat replaces few. The given code needs quadratic time to replace many. */

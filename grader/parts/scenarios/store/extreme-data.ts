@@ -15,6 +15,17 @@ export function numberedEntries(prefix: string, count: number): KeyValue[] {
   });
 }
 
+const CHAIN_LENGTH = 50;
+
+/** Ascending keys that begin with "f". Most are a prefix of the next one, which code that reads in pages can skip. */
+export function keysWithPrefixes(count: number): KeyValue[] {
+  return Array.from({ length: count }, (_, i) => {
+    const [key, chain] = [new Uint8Array(3 + (i % CHAIN_LENGTH)), Math.floor(i / CHAIN_LENGTH)];
+    key.set([0x66, chain >> 8, chain & 0xff]);
+    return { key, value: Uint8Array.of(i >> 8, i & 0xff) };
+  });
+}
+
 /** An entry whose value has this length. Values of different lengths differ in most bytes. */
 export function largeEntry(key: string, length: number): KeyValue {
   return { key: bytesOf(key), value: new Uint8Array(length).fill(1 + (length % 251)).fill(0xff, -1) };
