@@ -163,7 +163,7 @@ export async function heartbeatsAmongRegions(context: ScenarioContext): Promise<
   expect(true, 'region heartbeats', next, `overlaps the last ${count - kept}, and has the highest version`);
   const replaced = `The scheduler knew ${count} regions, and a heartbeat has replaced the last ${count - kept}`;
   checkEqual(cluster.size, kept + 1, 'region heartbeats', `${replaced}. Expected as the number of known regions`);
-  cluster.expectSums(`${replaced}. Before that, three regions changed their sizes, leaders and peers`);
+  cluster.expectSums(replaced);
 }
 
 /** Regions are not merged, so a real heartbeat replaces few. The given code needs quadratic time to replace many. */
