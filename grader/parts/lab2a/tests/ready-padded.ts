@@ -74,7 +74,8 @@ function messageFor(entry: Entry): Message {
   const to = 2 + (entry.index % 2);
   if (entry.index % 3 === 0) return makeMessage(MessageType.MsgHeartbeat, to);
   if (entry.index % 5 === 0) return makeMessage(MessageType.MsgAppendResponse, to, { index: entry.index });
-  return makeMessage(MessageType.MsgAppend, to, { entries: [entry] });
+  const content = { entries: [entry] };
+  return makeMessage(MessageType.MsgAppend, to, content);
 }
 
 function expectMessages({ messages }: Ready, expected: readonly Message[], what: string): void {

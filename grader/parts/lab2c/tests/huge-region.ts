@@ -11,6 +11,7 @@ import { EMPTY_BYTES, compareBytes, concatBytes, equalBytes, printBytes } from '
 import type { IteratorRange, WriteOperation } from '#kit/engine';
 import { CheckedEngine } from '#kit/engines/checked-engine';
 import type { BackendCursor, BackendView } from '#kit/engines/engine-backend';
+import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import { encodeSnapshotEntries, encodeSnapshotRegion } from '#kit/store/snapshot-data';
 
 import { engineWith, loadPeer } from './load-peer';
@@ -24,6 +25,10 @@ const PROPERTY = 'installing a snapshot';
 
 /** The number of old keys that the snapshot has too. */
 const SHARED = 6;
+
+/** The snapshot has no key in these families. Each has a few old keys. */
+const OTHER_FAMILIES: readonly string[] = DATA_COLUMN_FAMILIES.filter((family) => family !== CF);
+const OTHER_KEYS = 3;
 
 /** One side is small each time, so that a solution may search the snapshot for each old key. */
 export async function installsHugeRegion(code: NodeCode): Promise<void> {
@@ -62,6 +67,18 @@ async function install(code: NodeCode, { oldKeys, newKeys }: { oldKeys: number; 
     const found = 'value' in last ? last.value : undefined;
     checkBytes(found, value, PROPERTY, `${what}. The value of ${printBytes(key)} after the batch`, alwaysUnsafe);
   }
+  const others = batch.filter(({ cf }) => cf !== CF);
+  for (const cf of OTHER_FAMILIES)
+    for (let number = 0; number < OTHER_KEYS; number++) {
+      const key = numberedKey('c', number);
+      check(
+        others.findLast((operation) => operation.cf === cf && equalBytes(operation.key, key))?.type === 'delete',
+        PROPERTY,
+        () =>
+          `${what}. It has no key in the family "${cf}". Expected a delete of ${printBytes(key)} there, found none.`,
+        alwaysUnsafe,
+      );
+    }
 }
 
 /** The keys end with their number, in three bytes. The old ones begin with "c", and the new ones with "d". */
@@ -84,12 +101,14 @@ function encodeNewKeys(count: number): Uint8Array {
 }
 
 function oldData(count: number): BackendView {
+  const counts = new Map([[CF, count], ...OTHER_FAMILIES.map((cf) => [cf, OTHER_KEYS] as const)]);
+  const countOf = (cf: string): number => counts.get(cf) ?? 0;
   return {
     get(cf, key) {
-      const number = oldKeysBefore(key, count);
-      return cf === CF && number < count && equalBytes(key, numberedKey('c', number)) ? EMPTY_BYTES : undefined;
+      const number = oldKeysBefore(key, countOf(cf));
+      return number < countOf(cf) && equalBytes(key, numberedKey('c', number)) ? EMPTY_BYTES : undefined;
     },
-    cursor: (cf, range) => (cf === CF ? oldKeysIn(range, count) : { next: () => undefined, close() {} }),
+    cursor: (cf, range) => oldKeysIn(range, countOf(cf)),
     close() {},
   };
 }
