@@ -11,8 +11,8 @@ import { STATEMENT_LINE, richSolution } from './testing/rich-solution';
 /** Only every n-th graded test is compared here; this constant is n. The nightly test compares all of them. */
 const SAMPLE = 8;
 
-/** The mutant for comparing how failures are shrunk. Its failing run has three stores. */
-const MUTANT = 'lab2b/reads-share-a-reader';
+/** The mutants for comparing how failures are shrunk. The first needs three stores, and the second padding. */
+const MUTANTS = ['lab2b/reads-share-a-reader', 'lab2c/compaction-deletes-at-most-5000'];
 
 describeInBrowser('the grader', () => {
   let hosts: BothHosts;
@@ -43,8 +43,8 @@ describeInBrowser('the grader', () => {
     expect(browser).toEqual(node);
   });
 
-  test('a wrong solution fails with the same shrunk run', async () => {
-    const { node, browser } = await hosts.gradeMutant(MUTANT, { confirm: true });
+  test.each(MUTANTS)('the wrong solution %s fails with the same shrunk run', async (mutant) => {
+    const { node, browser } = await hosts.gradeMutant(mutant, { confirm: true });
     expect(node[0]).toHaveProperty('verdict', 'violation');
     expect(browser).toEqual(node);
   });
