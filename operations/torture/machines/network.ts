@@ -127,7 +127,7 @@ export class Network {
     if (!this.storesHaveToken && (await USER_GATE.check(socket)) !== undefined) return void socket.destroy();
     let head = Buffer.alloc(0);
     const read = (): void => {
-      head = Buffer.concat([head, (socket.read() as Buffer | null) ?? Buffer.alloc(0)]);
+      head = Buffer.concat([head, (socket.read(socket.readableLength) as Buffer | null) ?? Buffer.alloc(0)]);
       const end = head.indexOf('\n');
       if (end < 0) return void (head.length > FIRST_LINE_BYTES_MAX && socket.destroy());
       socket.off('readable', read).unshift(head.subarray(end + 1));

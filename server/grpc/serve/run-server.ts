@@ -66,12 +66,15 @@ export async function runServer(
     if (acceptFrames === undefined) return injector.injectConnection(socket);
     silent.add(socket.once('close', () => silent.delete(socket)));
     socket.once('readable', () => {
-      const first = socket.read(1) as Buffer | null;
+      // The bytes must go back as one chunk. Node's HTTP/2 server throws an uncaught error if a buffered chunk ends its
+      // session, and another one follows.
+      const received = socket.read(socket.readableLength) as Buffer | null;
       silent.delete(socket);
-      if (first === null) return void socket.destroy();
-      if (first[0] === FRAMES_MARK) return acceptFrames(socket);
-      socket.unshift(first);
-      injector.injectConnection(socket);
+      if (received === null) return void socket.destroy();
+      const hasFrames = received[0] === FRAMES_MARK;
+      socket.unshift(hasFrames ? received.subarray(1) : received);
+      if (hasFrames) acceptFrames(socket);
+      else injector.injectConnection(socket);
     });
   };
   await connections.prepare();
