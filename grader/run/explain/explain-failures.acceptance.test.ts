@@ -155,7 +155,8 @@ test('a clause that broke before the failing case began is not marked, but known
 
 test('the mark shows a call of the failing case, even if the cases of the test are not parts', async () => {
   const run = await runWith('lab1/batch-in-order', 3, ['lab1/standalone-storage.ts', 'sync: true', 'sync: false']);
-  expect(run.checkedCalls!.clues[0]).toMatchObject({ given: expect.stringContaining('put default/"large"') });
+  // Only the failing case has this key: "ahead" and the byte 0x80.
+  expect(run.checkedCalls!.clues[0]).toMatchObject({ given: expect.stringContaining('put default/0x616865616480') });
 });
 
 test("the state of a leader calls the members of a Raft group nodes, as the group's story does", async () => {
