@@ -1,8 +1,9 @@
 /**
  * Goal: a student who follows a lesson sees each of its tasks end, in order.
  * Method: begin with the reference in which all stubs of a part throw, and write the functions that each task names.
- * After each task, `findNext` must name a test of the next task that has tests. Each test runs with one seed. The last
- * function completes the reference, which other tests grade.
+ * After each task, `findNext` must name a test of the next task that has tests. A scripted test runs with all its
+ * seeds, because later ones add cases, and the others run with one. The last function completes the reference, which
+ * other tests grade.
  */
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -78,8 +79,11 @@ function stubsAfterTasks(part: Part): readonly (readonly Stub[])[] {
 const NAMED_PARTS = PARTS.map((part) => [part.name, part] as const);
 
 test.each(NAMED_PARTS)('the tasks of %s end in order', async (_, part) => {
-  const selection = select({ parts: [part.name], seed: 1, includesEarlyChecks: true }, EDITION);
-  const tests = selection.tests.filter(({ test }) => test.kind === 'simulated');
+  const selection = select({ parts: [part.name], includesEarlyChecks: true }, EDITION);
+  const tests = selection.tests.flatMap((planned) => {
+    if (planned.test.kind !== 'simulated') return [];
+    return planned.test.method === 'scripted' ? planned : { ...planned, seeds: 1, isCoverageOptional: true };
+  });
   const positions = tests.map(({ test }) => taskOfTest(test.id, EDITION));
   const states = stubsAfterTasks(part);
   const folder = mkdtempSync(join(tmpdir(), 'typekv-tasks-'));

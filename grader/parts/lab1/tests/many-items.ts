@@ -248,8 +248,8 @@ export async function closesAfterLargeReads(context: ScenarioContext): Promise<v
   expectReadersClosed(engine);
 }
 
-/** A reader stays open while many batches and requests come and go, and while many other readers are open. */
-export async function outlivesManyRequests(context: ScenarioContext): Promise<void> {
+/** A reader stays open while many batches and readers come and go, and while many other readers are open. */
+export async function outlivesManyWrites(context: ScenarioContext): Promise<void> {
   const node = await start(context, new MemEngine());
   const key = bytesOf('key');
   const count = padding(context, 'later writes and readers', RETRIES_MAX);
@@ -258,10 +258,10 @@ export async function outlivesManyRequests(context: ScenarioContext): Promise<vo
     const value = bytesOf(`value ${number}`);
     await node.storage.write(putsOf('default', [{ key, value }]));
     readers.push({ reader: node.storage.reader(), value });
-    const what = `get "key" after ${quantity(number + 1, 'write')}, with as many open readers`;
-    const response = await node.rawGet({ key, cf: '' });
-    checkDone(response, what);
-    checkBytes(valueIn(response, what), value, 'last put', what, alwaysUnsafe);
+    const what = `get "key" by a new reader after ${quantity(number + 1, 'write')}, with as many open readers`;
+    const newest = node.storage.reader();
+    checkBytes(await newest.get('default', key), value, 'last put', what, alwaysUnsafe);
+    newest.close();
   }
   for (const [i, { reader, value }] of readers.entries()) {
     const what = `get "key" by a reader, after ${count - i} later writes and readers`;

@@ -14,7 +14,7 @@ import { checkDone, entriesIn, valueIn } from '#grader/parts/scenarios/store/sim
 
 import { answeredClient } from './answered-client';
 import { expectErrorResponse } from './expect-error';
-import { closesAfterLargeReads, copiesLargeValues, outlivesManyRequests } from './many-items';
+import { closesAfterLargeReads, copiesLargeValues, outlivesManyWrites } from './many-items';
 import { withLastingResponses } from './lasting-responses';
 
 const PROPERTY = 'snapshot';
@@ -61,7 +61,7 @@ export const readerIsSnapshot = gradedTest('lab1', 'reader-is-a-snapshot', {
     reader.close();
     await texts.expectGet(present, 'b', 'new');
     present.close();
-    if (context.setting(PADDING) > 0) await outlivesManyRequests(context);
+    if (context.setting(PADDING) > 0) await outlivesManyWrites(context);
   },
 });
 

@@ -1,5 +1,7 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardUserKeys } from '#grader/parts/scenarios/awkward-data';
+import { extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
+import { ALL_FIELDS, EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { PADDING, padding } from '#harness/scenario/padding';
@@ -8,6 +10,7 @@ import { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
 import { committed, committedPut, lockedBy, rolledBack } from '#grader/parts/scenarios/mvcc/records';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
 
+import { readsEveryKey, readsNearVersions } from './extreme-cases';
 import { ScriptedTransaction } from './scripted-transaction';
 
 export const newestRecord = gradedTest('lab4a', 'newest-record', {
@@ -53,7 +56,7 @@ async function newestRecords(context: ScenarioContext): Promise<void> {
 export const ownRecord = gradedTest('lab4a', 'own-record', {
   title: "currentWrite returns only the transaction's own record. The record can have any kind",
   points: 3,
-  settings: [PADDING],
+  settings: [PADDING, EXTREME_KEYS, ALL_FIELDS],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-record-of-the-transaction',
@@ -64,6 +67,13 @@ export const ownRecord = gradedTest('lab4a', 'own-record', {
     testCase('currentWrite does not return the record of a similar key', (context) =>
       similarKeysApart(context, 'expectCurrentWrite'),
     ),
+    testCase('Reads find the records of extreme keys', (context) => readsEveryKey(context, extremeChanges(context)), {
+      onlyWith: EXTREME_KEYS,
+    }),
+    testCase('One transaction can read thousands of keys', (context) => readsEveryKey(context, manyChanges(context)), {
+      onlyWith: PADDING,
+    }),
+    testCase('Reads keep similar values apart, at extreme timestamps', readsNearVersions, { onlyWith: ALL_FIELDS }),
   ],
 });
 

@@ -1,24 +1,20 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
-import { extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
-import { ALL_FIELDS, EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { PADDING, padding, paddingUpTo } from '#harness/scenario/padding';
 import { WriteKind } from '#kit/mvcc/write';
 import { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
 import { idleHistory } from '#grader/parts/scenarios/mvcc/padded-keys';
-import { PREWRITE_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import { MANY, committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
 
-import { readsEveryKey, readsNearVersions } from './extreme-cases';
 import { ScriptedTransaction } from './scripted-transaction';
 
 export const readByTimestamp = gradedTest('lab4a', 'read-by-timestamp', {
   title: 'getValue returns the newest version that was committed at or before the start timestamp',
   points: 3,
-  settings: [EXTREME_KEYS, ALL_FIELDS, paddingUpTo(PREWRITE_KEYS)],
+  settings: [paddingUpTo(MANY)],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-visible-version',
@@ -26,14 +22,7 @@ export const readByTimestamp = gradedTest('lab4a', 'read-by-timestamp', {
     testCase('getValue returns the newest version up to the start timestamp', threeVersions, { each: [0n, LARGE] }),
     testCase('getValue does not return the version of a longer or shorter key', otherKeys),
     testCase('getValue keeps similar keys of any bytes apart', anyBytes),
-    testCase('Reads find the records of extreme keys', (context) => readsEveryKey(context, extremeChanges(context)), {
-      onlyWith: EXTREME_KEYS,
-    }),
-    testCase('One transaction can read thousands of keys', (context) => readsEveryKey(context, manyChanges(context)), {
-      onlyWith: PADDING,
-    }),
     testCase('getValue finds any of the many versions of a key', manyVersions, { onlyWith: PADDING }),
-    testCase('Reads keep similar values apart, at extreme timestamps', readsNearVersions, { onlyWith: ALL_FIELDS }),
   ],
 });
 
