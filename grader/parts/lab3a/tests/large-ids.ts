@@ -59,7 +59,7 @@ export async function removesLargeIds(context: ScenarioContext): Promise<void> {
   group.propose(leader, bytesOf('x'));
   await group.settle();
   // Students write `transferLeader` in a later task.
-  group.driver(leader).node.inspect().transferTarget = third;
+  Object.assign(group.driver(leader).node.inspect(), { transferTarget: third });
   for (const removed of [2, third]) group.apply(leader, removeNode(removed));
   const when = `The removals of node 2 and of node ${third}, the target of a transfer, were applied`;
   group.expectMembers(leader, [leader, second], 'membership', when);
