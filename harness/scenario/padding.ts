@@ -12,6 +12,12 @@ import type { Setting } from './settings';
 /** No test has more items, because of its time and memory. It is above 2^14, which is a likely limit in a solution. */
 export const PADDING_MAX = 16_500;
 
+/**
+ * The size for an input that is too expensive at its real size, and the number of repetitions of a long failure. It is
+ * above 1,000 and 2^10, which are likely limits in a solution.
+ */
+export const MANY = 1_100;
+
 /** For an input that no setting of a cluster limits. The test needs at least two seeds. */
 export const PADDING: Setting<number> = {
   name: 'padding',

@@ -11,7 +11,6 @@ import { checkScan } from '#grader/parts/scenarios/store/check-scan';
 import { MIB, keysWithPrefixes, largeEntry, numberedEntries, putsOf } from '#grader/parts/scenarios/store/extreme-data';
 import {
   PLACES,
-  RETRIES_MAX,
   deleteOf,
   hasLargest,
   inAllPlaces,
@@ -24,7 +23,7 @@ import { RecordedEngine, type RecordedWrite } from '#grader/parts/scenarios/stor
 import { checkDone, entriesIn, valueIn } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { check, checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, among, padding } from '#harness/scenario/padding';
+import { MANY, PADDING, among, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { EMPTY_BYTES, bytesOf, compareBytes, equalBytes, printBytes } from '#kit/bytes';
 import type { Engine, KeyValue, WriteOperation } from '#kit/engine';
@@ -252,7 +251,7 @@ export async function closesAfterLargeReads(context: ScenarioContext): Promise<v
 export async function outlivesManyWrites(context: ScenarioContext): Promise<void> {
   const node = await start(context, new MemEngine());
   const key = bytesOf('key');
-  const count = padding(context, 'later writes and readers', RETRIES_MAX);
+  const count = padding(context, 'later writes and readers', MANY);
   const readers = [];
   for (let number = 0; number <= count; number++) {
     const value = bytesOf(`value ${number}`);

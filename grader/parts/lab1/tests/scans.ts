@@ -1,5 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { Setting } from '#harness/scenario/settings';
+import { MANY } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import type { Data } from '#grader/parts/scenarios/store/simulated-raw-client';
 
@@ -47,9 +48,6 @@ export const scanBounds = gradedTest('lab1', 'scan-bounds', {
     await expectWholeScan(client, context.inputs.size('keys', MANY));
   },
 });
-
-/** Enough keys to exceed any page size that a solution is likely to use for scans. */
-const MANY = 1_100;
 
 /** Checks that a scan has no hidden limit: only the request's limit may end it before the last key. */
 async function expectWholeScan(client: AnsweredClient, count: number): Promise<void> {

@@ -4,12 +4,12 @@
  */
 import { storageOfLog } from '#grader/parts/scenarios/raft/extremes';
 import { storageWith } from '#grader/parts/scenarios/raft/fake-messages';
-import { PaddedLog, REPETITIONS_MAX } from '#grader/parts/scenarios/raft/padded-log';
+import { PaddedLog } from '#grader/parts/scenarios/raft/padded-log';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { Property } from '#harness/verdict/property';
 import { quantity } from '#kit/quantity';
@@ -80,7 +80,7 @@ function lead(node: ScriptedNode, ticks: number, responding: readonly number[]):
 
 export async function followsForLong(context: ScenarioContext): Promise<void> {
   const node = await startNode(context, 'heartbeats');
-  const heartbeats = 1 + padding(context, 'more heartbeats', REPETITIONS_MAX);
+  const heartbeats = 1 + padding(context, 'more heartbeats', MANY);
   for (let count = 1; count <= heartbeats; count++) {
     node.tick(1);
     node.step(MessageType.MsgHeartbeat, 2, { term: 2 });
@@ -133,7 +133,7 @@ export async function votesForLong(context: ScenarioContext): Promise<void> {
     node.step(MessageType.MsgRequestVote, from, { term, index: 2, logTerm: 1 });
     return node.node.takeMessages().some(({ reject }) => !reject);
   };
-  const elections = 1 + padding(context, 'more elections', REPETITIONS_MAX);
+  const elections = 1 + padding(context, 'more elections', MANY);
   for (let count = 0; count < elections; count++) {
     const term = 2 + count;
     const when = (): string => `Node 1 has voted in ${quantity(count, 'earlier term')}. Expected in term ${term}`;

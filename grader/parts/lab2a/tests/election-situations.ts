@@ -14,13 +14,12 @@ import {
   vote,
   voteRequest,
 } from '#grader/parts/scenarios/raft/fake-messages';
-import { REPETITIONS_MAX } from '#grader/parts/scenarios/raft/padded-log';
 import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
 import { FIVE_MEMBERS, type NodeSituation, enter } from '#grader/parts/scenarios/raft/situations';
 import { forgetsVote } from '#harness/checkers/raft/harm';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import { quantity } from '#kit/quantity';
 import { describeMessage, makeMessage } from '#kit/raft/message';
@@ -96,7 +95,7 @@ export async function rejectsEveryTime(context: ScenarioContext, situation: Node
   const current = { from: 3, to: 1, term: node.status.term };
   const old = { ...current, term: current.term - 1 };
   const requests = [heartbeat(old), appendMessage(old, LAST_ENTRY), voteRequest(old), voteRequest(current, BEHIND)];
-  const repetitions = padding(context, 'repetitions', REPETITIONS_MAX);
+  const repetitions = padding(context, 'repetitions', MANY);
   for (let time = 0; time < repetitions; time++) {
     for (const request of requests) node.node.step(request);
     const found = node.node.takeMessages().length;

@@ -4,10 +4,10 @@
  */
 import { appendLimits } from '#grader/parts/scenarios/raft/election-settings';
 import { checkManyEntries, patternedBytes } from '#grader/parts/scenarios/raft/extremes';
-import { PaddedLog, REPETITIONS_MAX, describeRuns } from '#grader/parts/scenarios/raft/padded-log';
+import { PaddedLog, describeRuns } from '#grader/parts/scenarios/raft/padded-log';
 import { check, checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#kit/limits';
@@ -141,7 +141,7 @@ export function replacesPaddedLog(context: ScenarioContext, load: LoadFunctions)
 export function handsOutEveryTime(context: ScenarioContext, load: LoadFunctions): void {
   const state = newState();
   const { hasReady, ready, advance } = load(state);
-  const readies = 1 + padding(context, 'more readies', REPETITIONS_MAX);
+  const readies = 1 + padding(context, 'more readies', MANY);
   state.term = 1;
   receiveSnapshot(state, 1, EMPTY_BYTES);
   for (let index = 1; index <= readies; index++) {

@@ -3,12 +3,12 @@
  * one node among fake members receives, proposes or sends a `PaddedLog`.
  */
 import { checkManyEntries, storageOfLog } from '#grader/parts/scenarios/raft/extremes';
-import { PaddedLog, REPETITIONS_MAX, describeRuns } from '#grader/parts/scenarios/raft/padded-log';
+import { PaddedLog, describeRuns } from '#grader/parts/scenarios/raft/padded-log';
 import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
 import { MIB } from '#grader/parts/scenarios/store/extreme-data';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import { lacksEntry } from '#harness/checkers/raft/harm';
 import { quantity } from '#kit/quantity';
 import { makeEntry } from '#kit/raft/message';
@@ -164,7 +164,7 @@ export async function waitsForOwnEntry(context: ScenarioContext): Promise<void> 
     node.answer(MessageType.MsgAppendResponse, id, { reject: true, index: last - 1, logTerm: earlier.at(-2)!.term });
     node.acknowledge(id, last);
   }
-  const ticks = padding(context, 'ticks', REPETITIONS_MAX);
+  const ticks = padding(context, 'ticks', MANY);
   for (let tick = 0; tick < ticks; tick++) {
     node.tick(1);
     node.answer(MessageType.MsgHeartbeatResponse, 2);

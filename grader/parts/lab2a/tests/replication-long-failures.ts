@@ -3,11 +3,10 @@
  * among fake members. Then it ends, and replication must continue.
  */
 import { entriesOf } from '#grader/parts/scenarios/raft/fake-messages';
-import { REPETITIONS_MAX } from '#grader/parts/scenarios/raft/padded-log';
 import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import { quantity } from '#kit/quantity';
 import { MessageType } from '#kit/wire/raft';
 
@@ -46,7 +45,7 @@ export async function recoversEveryTime(context: ScenarioContext): Promise<void>
   const node = await ScriptedNode.start(context, { property: PROPERTY });
   node.win();
   node.acknowledge(2, 1);
-  const losses = padding(context, 'losses', REPETITIONS_MAX);
+  const losses = padding(context, 'losses', MANY);
   for (let match = 1; match <= losses; match++) {
     node.propose('lost');
     node.node.takeMessages();
@@ -63,7 +62,7 @@ export async function recoversEveryTime(context: ScenarioContext): Promise<void>
 /** The rejections are lost, so the leader repeats its probe at every tick. */
 export async function rejectsForLong(context: ScenarioContext): Promise<void> {
   const node = await ScriptedNode.start(context, { property: 'appends' });
-  const probes = padding(context, 'rejected appends', REPETITIONS_MAX);
+  const probes = padding(context, 'rejected appends', MANY);
   for (let count = 1; count <= probes; count++) {
     node.tick(1);
     node.append(1, [1, 1], []);

@@ -6,13 +6,13 @@ import { deleteOperation, putOperation, writeRequest } from '#grader/parts/scena
 import { MIB, largeEntry } from '#grader/parts/scenarios/store/extreme-data';
 import { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
-import { RETRIES_MAX, inAllPlaces } from '#grader/parts/scenarios/store/padded-writes';
+import { inAllPlaces } from '#grader/parts/scenarios/store/padded-writes';
 import { changesData } from '#grader/parts/scenarios/store/recorded-engine';
 import { ScriptedStore } from '#grader/parts/scenarios/store/scripted-store';
 import { equalValues } from '#harness/checkers/difference';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { TypeKVError } from '#kit/errors';
 import { quantity } from '#kit/quantity';
@@ -72,7 +72,7 @@ export async function waitsForManyRounds(context: ScenarioContext): Promise<void
   const { raft } = peer;
   const command = writeRequest(putOperation('moon', 'Io'));
   const waiting = store.propose(peer, command, 'The put that was proposed as 1@1');
-  const rounds = padding(context, 'rounds without a commit', RETRIES_MAX);
+  const rounds = padding(context, 'rounds without a commit', MANY);
   for (let round = 1; round <= rounds; round++) {
     if (round % 8 === 0) {
       raft.follow(0, raft.term + 1);
@@ -132,7 +132,7 @@ export async function failsInLongRound(context: ScenarioContext, write: 'persist
   const [store, peer] = [await ScriptedStore.start(context), new FakePeer(1)];
   const command = writeRequest(deleteOperation('k'));
   const callback = store.propose(peer, command, 'The first delete', 'write failed');
-  const count = padding(context, 'entries of a failed write', RETRIES_MAX);
+  const count = padding(context, 'entries of a failed write', MANY);
   const data = encodeCommand(command);
   for (let i = 0; i < count; i++) peer.raft.append(data);
   peer.raft.commit();

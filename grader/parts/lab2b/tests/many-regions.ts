@@ -2,6 +2,7 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { MANY } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { quantity } from '#kit/quantity';
@@ -22,12 +23,6 @@ import { handlesMixedRounds } from './mixed-rounds';
 
 const PROPERTY = 'group commit';
 const REGIONS = 50;
-/**
- * Enough regions, and messages per region, to exceed any limit that a solution is likely to have for one call of
- * `handleReadies`.
- */
-const MANY = 1_100;
-
 /** One region and the callbacks of its two commands. */
 interface RegionUnderTest {
   readonly peer: FakePeer;

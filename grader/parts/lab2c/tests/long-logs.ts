@@ -7,11 +7,11 @@ import { repeated, storageWith } from '#grader/parts/scenarios/raft/fake-message
 import { type ScriptedCode, loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { checkSameData } from '#grader/parts/scenarios/store/check-data';
 import { MIB, keysWithPrefixes, largeEntry, putsOf } from '#grader/parts/scenarios/store/extreme-data';
-import { LOG_PADDING, RETRIES_MAX, hasLargest } from '#grader/parts/scenarios/store/padded-writes';
+import { LOG_PADDING, hasLargest } from '#grader/parts/scenarios/store/padded-writes';
 import { readEngine } from '#grader/parts/scenarios/store/read-disk';
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { compareBytes, keyId } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
@@ -84,7 +84,7 @@ export async function installsOverLongLog(context: ScenarioContext, code: Script
   const peer = await loadPeer(code, engine.view());
   const before = { region: peer.region, raftState: peer.raftState, applyState: peer.applyState };
   const snapshot = { index: count + 6, term: 3 };
-  const proposals = new PendingProposals(peer, snapshot, 1 + Math.min(count, RETRIES_MAX));
+  const proposals = new PendingProposals(peer, snapshot, 1 + Math.min(count, MANY));
   const [batch, writes] = [[] as WriteOperation[], engine.writes.length];
   await peer.installSnapshot(restoreRaft(peer, snapshot, NEW_REGION, snapshotBytes(entries)), batch);
 
@@ -149,7 +149,7 @@ export async function receivesWithLongLog(context: ScenarioContext): Promise<voi
 
 /** A leader sends the same snapshot again and again, because the responses are lost. Then many newer ones follow. */
 export async function receivesManySnapshots(context: ScenarioContext): Promise<void> {
-  const count = padding(context, 'snapshots in a row', RETRIES_MAX);
+  const count = padding(context, 'snapshots in a row', MANY);
   const node = await SnapshotNode.start(context, { property: RECEIVING, storage: storageWith([1]) });
   replacesLog(node, { index: 20, term: 3 });
   for (let i = 0; i < count; i++) keepsLog(node, { index: 20, term: 3 }, { lastIndex: 20, commit: 20 });

@@ -2,11 +2,11 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { storageWith } from '#grader/parts/scenarios/raft/fake-messages';
 import { HEARTBEAT_TICKS, ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
-import { LOG_PADDING, RETRIES_MAX } from '#grader/parts/scenarios/store/padded-writes';
+import { LOG_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
@@ -176,7 +176,7 @@ async function waitsForAnswer(context: ScenarioContext): Promise<void> {
 
 async function sendsAgain(context: ScenarioContext): Promise<void> {
   const group = await startLeader(context, TERMS.slice(0, 4));
-  await group.run((1 + padding(context, 'lost snapshots', RETRIES_MAX)) * HEARTBEAT_TICKS, [1]);
+  await group.run((1 + padding(context, 'lost snapshots', MANY)) * HEARTBEAT_TICKS, [1]);
   const lost = snapshotsTo(group, 2).length;
   await expectAnotherSnapshot(group, lost > 1 ? `${lost} snapshots were lost` : 'A snapshot was lost');
 }

@@ -4,11 +4,10 @@
  */
 import { addNode, removeNode } from '#grader/parts/scenarios/raft/changes';
 import { changeEntry } from '#grader/parts/scenarios/raft/drawn-storage';
-import { REPETITIONS_MAX } from '#grader/parts/scenarios/raft/padded-log';
 import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { check, checkEqual, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import { describeConfChange } from '#kit/raft/message';
@@ -87,7 +86,7 @@ export async function ignoresForLong(context: ScenarioContext, isLeader: boolean
   const state = node.node.inspect();
   const { term } = state;
   const last = node.node.lastEntry();
-  const campaigns = padding(context, 'campaigns', REPETITIONS_MAX);
+  const campaigns = padding(context, 'campaigns', MANY);
   for (let count = 1; count <= campaigns; count++) {
     if (!isLeader) node.step(MessageType.MsgHeartbeat, 2, { term });
     node.node.takeMessages();
@@ -111,7 +110,7 @@ export async function ignoresForLong(context: ScenarioContext, isLeader: boolean
 export async function transfersEveryTime(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.lead(context, [1, 2, 3]);
   const state = node.node.inspect();
-  const failures = padding(context, 'failed transfers', REPETITIONS_MAX);
+  const failures = padding(context, 'failed transfers', MANY);
   for (let failed = 0; failed <= failures; failed++) {
     const target = failed < failures ? 2 : 3;
     const what = `After ${quantity(failed, 'failed transfer')}, one to node ${target} began`;
@@ -132,7 +131,7 @@ export async function transfersEveryTime(context: ScenarioContext): Promise<void
 /** Node 1 loses each election to node 2, which then hands the leadership to it again. */
 export async function campaignsEveryTime(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.found(context, [1, 2, 3], 'timeout now');
-  const transfers = padding(context, 'transfers', REPETITIONS_MAX);
+  const transfers = padding(context, 'transfers', MANY);
   for (let count = 1; count <= transfers; count++) {
     const term = node.status.term + 1;
     node.step(MessageType.MsgHeartbeat, 2, { term });

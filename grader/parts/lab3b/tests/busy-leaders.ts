@@ -4,10 +4,9 @@
  * they succeed.
  */
 import { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
-import { RETRIES_MAX } from '#grader/parts/scenarios/store/padded-writes';
 import { checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import { quantity } from '#kit/quantity';
 import { encodeCommand } from '#kit/store/command';
@@ -32,7 +31,7 @@ class BusyLeader {
     private readonly property: Property,
   ) {
     this.puts = padding(context, 'waiting puts');
-    this.attempts = padding(context, 'failed attempts', RETRIES_MAX);
+    this.attempts = padding(context, 'failed attempts', MANY);
     const [data, callback] = [encodeCommand(putFor(peer.region, 'e', '1')), this.waiting.view()];
     for (let i = 0; i < this.puts; i++) {
       const { index, term } = peer.raft.append(data);

@@ -5,12 +5,12 @@ import { awkwardKeys, awkwardRanges, printDistinctly } from '#grader/parts/scena
 import { extremeTriples } from '#grader/parts/scenarios/regions/extreme-bounds';
 import { CLUSTER_INPUTS, EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { deleteOperation, putOperation } from '#grader/parts/scenarios/store/commands';
-import { RETRIES_MAX, deleteOf, fillerPuts } from '#grader/parts/scenarios/store/padded-writes';
+import { deleteOf, fillerPuts } from '#grader/parts/scenarios/store/padded-writes';
 import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { compareValues } from '#harness/checkers/compare';
 import { check, checkBytes, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, among, padding } from '#harness/scenario/padding';
+import { MANY, PADDING, among, padding } from '#harness/scenario/padding';
 import { withArticle } from '#harness/verdict/with-article';
 import { bytesOf, compareBytes, equalBytes, printBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
@@ -209,7 +209,7 @@ async function refusesAgain(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context);
   const region = makeRegion();
   const [inside, outside] = [putFor(region, 'e', '1'), putFor(region, 'x', '1')];
-  const count = padding(context, 'earlier refusals', RETRIES_MAX);
+  const count = padding(context, 'earlier refusals', MANY);
   for (let i = 0; i < count; i++) store.checkEpoch(region, outside);
   const what = `put after ${quantity(count, 'refusal')}`;
   expectOutside(store, region, 'x', what, outside);

@@ -4,7 +4,7 @@
  */
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import type { Setting } from '#harness/scenario/settings';
 import { frozen } from '#harness/simulation/own-data';
 import type { Property } from '#harness/verdict/property';
@@ -12,16 +12,15 @@ import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-info';
 import { describeMove } from '#grader/parts/scenarios/describe';
-import { RETRIES_MAX } from '#grader/parts/scenarios/store/padded-writes';
 
 import { BalanceDecisions, inputOf, moveOf, rangeAt, storesOf } from './balance-decisions';
 import { ReportedCluster } from './reported-cluster';
 
-const MANY = 1_200;
+const LARGE_CLUSTER = 1_200;
 
 /** Each input has exactly one allowed move, which comes after many forbidden ones. */
 export async function oneMoveAmongMany(context: ScenarioContext): Promise<void> {
-  const count = context.inputs.size('stores', MANY);
+  const count = context.inputs.size('stores', LARGE_CLUSTER);
   const decisions = await BalanceDecisions.start(context);
   const expect = (input: BalanceInput, expected: RegionMove, why: string): void => {
     checkSame(decisions.decide(input), expected, 'source and target', {
@@ -114,7 +113,7 @@ export async function bestMoveAmongRegions(context: ScenarioContext): Promise<vo
 
 /** For a long time no move is possible. Then one is, but the scheduler fails to carry it out again and again. */
 export async function decidesAgain(context: ScenarioContext): Promise<void> {
-  const count = 1 + padding(context, 'earlier calls', RETRIES_MAX);
+  const count = 1 + padding(context, 'earlier calls', MANY);
   const decisions = await BalanceDecisions.start(context);
   for (const [notUp, expected] of [
     [[4], undefined],
@@ -178,7 +177,7 @@ const REPLACED_MAX = 4_200;
 
 /** A deposed leader that is cut off from its peers keeps reporting. However long it does, it stays out of date. */
 export async function staleAgain(context: ScenarioContext): Promise<void> {
-  const count = 1 + padding(context, 'earlier heartbeats', RETRIES_MAX);
+  const count = 1 + padding(context, 'earlier heartbeats', MANY);
   const known = { version: 2, confVer: 2, term: 2 };
   const cluster = await ReportedCluster.knowing(context, known);
   for (const [field, property] of [
@@ -204,7 +203,7 @@ export const KNOWN_REGIONS: Setting<number> = {
   name: 'knownRegions',
   meaning: 'The number of regions that the scheduler knows before one more reports.',
   default: 0,
-  values: [300, MANY],
+  values: [300, LARGE_CLUSTER],
 };
 
 export async function countedAmongMany(context: ScenarioContext): Promise<void> {

@@ -2,11 +2,11 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, padding, paddingUpTo } from '#harness/scenario/padding';
+import { MANY, PADDING, padding, paddingUpTo } from '#harness/scenario/padding';
 import { WriteKind } from '#kit/mvcc/write';
 import { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
 import { idleHistory } from '#grader/parts/scenarios/mvcc/padded-keys';
-import { MANY, committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
+import { committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
 
 import { ScriptedTransaction } from './scripted-transaction';

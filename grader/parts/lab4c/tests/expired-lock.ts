@@ -1,11 +1,11 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { MANY, lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
+import { lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
 import { RunData, TIMESTAMP_OFFSET, TTL_UNIT } from '#grader/parts/scenarios/mvcc/settings';
 import { ALL_FIELDS } from '#grader/parts/scenarios/settings';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, paddingUpTo } from '#harness/scenario/padding';
+import { MANY, PADDING, paddingUpTo } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { MemTree } from '#kit/engines/mem-tree';
 import { LOGICAL_LIMIT, composeTimestamp } from '#kit/timestamp';

@@ -4,9 +4,7 @@ import type { WriteBatch, WriteOperation } from '#kit/engine';
 import { lockKey, versionKey } from '#kit/mvcc/keys';
 import { type Lock, encodeLock } from '#kit/mvcc/lock';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
-
-/** Enough keys to exceed any limit that a solution is likely to have in its loops. */
-export const MANY = 1_100;
+import { MANY } from '#harness/scenario/padding';
 
 /** `MANY` keys, in ascending order. */
 export const MANY_KEYS: readonly string[] = Array.from({ length: MANY }, (_, i) => `key ${1_000 + i}`);

@@ -101,6 +101,3 @@ export function describeRuns(entries: readonly Entry[]): string {
   }
   return runs.join(', ') || 'no entries';
 }
-
-/** How often a case repeats a failure that takes several calls, such as an election or a transfer. It is above 2^10. */
-export const REPETITIONS_MAX = 1_100;

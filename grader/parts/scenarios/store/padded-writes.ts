@@ -15,9 +15,6 @@ export const READY_PADDING = paddingUpTo(above(logEntriesLimit));
 /** A log can grow to twice its limit, and a compaction or a snapshot discards all of it. */
 export const LOG_PADDING = paddingUpTo(above(2 * logEntriesLimit));
 
-/** The maximum number of failures or retries in a row. No setting limits them, so it is above 2^10, a likely limit. */
-export const RETRIES_MAX = 1_100;
-
 /** Whether this seed has the largest amount of a padding. A case of a fixed size runs only then, if it is expensive. */
 export function hasLargest(context: ScenarioContext, setting: Setting<number>): boolean {
   return context.setting(setting) === setting.values[0];
