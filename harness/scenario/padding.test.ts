@@ -108,3 +108,15 @@ test('settings that do not matter are reset, even if the sizes have used up the 
   const { variation } = await shrunkOf({ ...failsAbove(5_000), settings: [PADDING, other] }, { maxEvents: 2_100 });
   expect(variation.settings).toEqual({ padding: PADDING_MAX });
 });
+
+test('large inputs that do not matter are removed, even if the search for the threshold uses up the budget', async () => {
+  const scenario: Scenario = {
+    ...failsAbove(0),
+    run(context) {
+      const [keys] = ['other keys', 'other locks', 'other versions'].map((name) => padding(context, name));
+      return keys! > 5_000 ? Promise.reject(violation('never both', 'too many')) : Promise.resolve();
+    },
+  };
+  const { run } = await shrunkOf(scenario, { maxEvents: 2_100 });
+  expect(run.inputs.sizes).toEqual({ 'other keys': PADDING_MAX, 'other locks': 1, 'other versions': 1 });
+});

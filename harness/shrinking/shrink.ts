@@ -12,6 +12,7 @@ import type { TraceEvent } from '#harness/trace/trace';
 import { countEvents } from './count-events';
 import { minimize } from './minimize';
 import { isSameFailure } from './same-failure';
+import { SizeSearch, type SizeTrials } from './size-search';
 import { besideOperations, clientsOf, firstOperations, namesOf, ofClients, only, untimed } from './timetables';
 
 export interface ShrinkOptions {
@@ -85,9 +86,6 @@ const SEEDS_PER_CANDIDATE = 2;
  * list of operations.
  */
 const PIECES_OF_FIRST_PASS = 8;
-
-/** Up to this size, an input is simply what the case needs. A report mentions only a larger one. */
-const SMALL_SIZE_MAX = 8;
 
 /** The part of the budget that may be spent on a scenario's inputs: at most 100 runs. */
 const INPUTS_EVENTS_MAX = 20_000;
@@ -169,13 +167,13 @@ class Search {
   private runs = 0;
   private spent = 0;
   private spentOnInputs = 0;
-  /** For each size, the largest value that was tried and did not reproduce the failure. */
-  private readonly tooSmall = new Map<string, number>();
+  private readonly sizes: SizeSearch;
 
   constructor(private readonly options: ShrinkOptions) {
     this.best = options.run;
     const { settings, faults, operations } = options.run;
     this.variation = { ...options.variation, settings, faults, operations };
+    this.sizes = new SizeSearch(this.sizeTrials(), options.variation?.sizes);
   }
 
   size(): number {
@@ -200,8 +198,7 @@ class Search {
 
   /** Gives each size that the scenario declares the smallest value with which the run still fails. */
   async reduceSizes(): Promise<void> {
-    const part = this.partOfCandidates();
-    for (const name of Object.keys(this.best.inputs.sizes)) await this.reduceSize(name, part);
+    await this.sizes.minimize();
     const { settings, inputs } = this.best;
     const largest = Math.max(1, ...Object.values(inputs.sizes));
     if (Number(settings[PADDING.name] ?? 0) <= largest || this.best === this.options.run) return;
@@ -223,41 +220,22 @@ class Search {
     this.accept(await this.run(seed, variation, { keepEvents: false, maxEvents }), variation);
   }
 
-  /** The only part that a run with other sizes needs. Otherwise one that passes the first part would run all others. */
-  private partOfCandidates(): number | undefined {
-    return this.best.part === 1 ? 1 : this.variation.part;
-  }
-
-  /** Doubles the size until the run fails, and then bisects. So no candidate is much larger than the result. */
-  private async reduceSize(name: string, part: number | undefined): Promise<void> {
-    let tooSmall = 0;
-    while (this.hasBudgetForInputs()) {
-      const failing = this.best.inputs.sizes[name] ?? 0;
-      if (tooSmall + 1 >= failing) return;
-      const size = Math.min(Math.max(1, 2 * tooSmall), Math.floor((tooSmall + failing) / 2));
-      if (await this.tryInputs({ ...(part && { part }), sizes: { ...this.variation.sizes, [name]: size } })) continue;
-      tooSmall = size;
-      this.tooSmall.set(name, size);
-    }
-  }
-
-  /**
-   * Looks for a large input of the best run with which a smaller run passes. It takes a run of its own, because later
-   * reductions may have moved the threshold, and a candidate may have been stopped or have failed in another way.
-   */
-  private async findThreshold(): Promise<SizeThreshold | undefined> {
-    const { seed, inputs } = this.best;
-    const part = this.partOfCandidates();
-    for (const [name, failsWith] of Object.entries(inputs.sizes)) {
-      // The run of a replay file is shrunk already.
-      const passesWith = this.options.variation?.sizes?.[name] === undefined ? this.tooSmall.get(name) : failsWith - 1;
-      if (passesWith === undefined || passesWith < SMALL_SIZE_MAX || passesWith >= failsWith) continue;
-      const sizes = { ...this.variation.sizes, [name]: passesWith };
-      const variation = { ...this.variation, ...(part && { part }), sizes };
-      const { failure } = await this.run(seed, variation, { keepEvents: false, maxEvents: Infinity });
-      if (failure === undefined) return { name, passesWith, failsWith };
-    }
-    return undefined;
+  private sizeTrials(): SizeTrials {
+    const withSize = (name: string, size: number): RunVariation => {
+      // Only the failing part runs. Otherwise a candidate that passes the first part would run all others.
+      const part = this.best.part === 1 ? 1 : this.variation.part;
+      return { ...(part && { part }), sizes: { ...this.variation.sizes, [name]: size } };
+    };
+    return {
+      sizes: () => this.best.inputs.sizes,
+      hasBudget: () => this.hasBudgetForInputs(),
+      fails: (name, size) => this.tryInputs(withSize(name, size)),
+      passes: async (name, size) => {
+        const variation = { ...this.variation, ...withSize(name, size) };
+        const { failure } = await this.run(this.best.seed, variation, { keepEvents: false, maxEvents: Infinity });
+        return failure === undefined;
+      },
+    };
   }
 
   /**
@@ -449,7 +427,7 @@ class Search {
   }
 
   async result(): Promise<Shrunk> {
-    const threshold = await this.findThreshold();
+    const threshold = await this.sizes.findThreshold();
     const isShrunk = this.best !== this.options.run;
     const run = isShrunk
       ? await this.run(this.best.seed, this.variation, { keepEvents: true, maxEvents: Infinity })

@@ -1,0 +1,64 @@
+import type { SizeThreshold, Sizes } from '#harness/scenario/inputs';
+
+/** Up to this size, an input is simply what the case needs. A report mentions only a larger one. */
+const SMALL_SIZE_MAX = 8;
+
+/** The runs that the search needs. Each has the sizes of the best run so far, apart from the one that it names. */
+export interface SizeTrials {
+  /** The sizes of the best run. */
+  sizes(): Sizes;
+  hasBudget(): boolean;
+  /** Whether the run reproduces the failure. If so, it becomes the best run. */
+  fails(name: string, size: number): Promise<boolean>;
+  /** Whether the run has no failure at all. This run is not charged to the budget. */
+  passes(name: string, size: number): Promise<boolean>;
+}
+
+/** Searches for the smallest inputs with which a run still fails. */
+export class SizeSearch {
+  /** For each input, the largest size that was tried and did not reproduce the failure. */
+  private readonly tooSmall = new Map<string, number>();
+
+  /** @param replayed the sizes of a replay file, which are minimal already */
+  constructor(
+    private readonly trials: SizeTrials,
+    private readonly replayed: Sizes = {},
+  ) {}
+
+  /**
+   * A case often has several large inputs, of which the failure needs only one. The others are removed first, because
+   * they would make each run of the bisection expensive.
+   */
+  async minimize(): Promise<void> {
+    const names = Object.keys(this.trials.sizes());
+    for (const name of names) await this.step(name);
+    for (const name of names) while (await this.step(name));
+  }
+
+  /**
+   * Tries the next size of an input. The sizes double from 1 until the run fails, and then the search bisects. So no
+   * candidate is much larger than the result.
+   *
+   * @returns false if no size or no budget is left
+   */
+  private async step(name: string): Promise<boolean> {
+    const [tooSmall, failing] = [this.tooSmall.get(name) ?? 0, this.trials.sizes()[name] ?? 0];
+    if (tooSmall + 1 >= failing || !this.trials.hasBudget()) return false;
+    const size = Math.min(Math.max(1, 2 * tooSmall), Math.floor((tooSmall + failing) / 2));
+    if (!(await this.trials.fails(name, size))) this.tooSmall.set(name, size);
+    return true;
+  }
+
+  /**
+   * Looks for a large input of the best run with which a smaller run passes. It takes a run of its own, because later
+   * reductions may have moved the threshold, and a candidate may have been stopped or have failed in another way.
+   */
+  async findThreshold(): Promise<SizeThreshold | undefined> {
+    for (const [name, failsWith] of Object.entries(this.trials.sizes())) {
+      const passesWith = name in this.replayed ? failsWith - 1 : this.tooSmall.get(name);
+      if (passesWith === undefined || passesWith < SMALL_SIZE_MAX || passesWith >= failsWith) continue;
+      if (await this.trials.passes(name, passesWith)) return { name, passesWith, failsWith };
+    }
+    return undefined;
+  }
+}
