@@ -21,7 +21,7 @@ export const majorityOfVotes = gradedTest('lab2aa', 'majority-of-votes', {
     'A candidate wins with the votes of a majority. If another node wins the election, the candidate ' +
     'becomes a follower',
   points: 1,
-  settings: [CONGRUENT_NUMBERS, PADDING],
+  settings: [CONGRUENT_NUMBERS],
   references: paper('section 5.2'),
   docsAnchor: 'votes',
   casesAreParts: false,

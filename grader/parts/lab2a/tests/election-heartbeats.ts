@@ -24,7 +24,7 @@ export const heartbeats = gradedTest('lab2aa', 'heartbeats', {
     'A leader sends regular heartbeats, which prevent elections. When the heartbeats stop, a follower ' +
     'starts an election',
   points: 1,
-  settings: [...TIMEOUTS, ID_OFFSET, INDEX_OFFSET, LATER_PARTS, CLUSTER_INPUTS, PADDING],
+  settings: [...TIMEOUTS, ID_OFFSET, INDEX_OFFSET, LATER_PARTS, CLUSTER_INPUTS],
   references: paper('section 5.2'),
   docsAnchor: 'heartbeats',
   casesAreParts: false,

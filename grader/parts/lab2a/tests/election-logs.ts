@@ -1,9 +1,10 @@
 /** The logs of the election tests, moved by the offsets of a run. */
 import type { Draws } from '#grader/parts/scenarios/draws';
 import { INDEX_OFFSET, TERM_OFFSET } from '#grader/parts/scenarios/raft/election-settings';
-import { entriesOf } from '#grader/parts/scenarios/raft/fake-messages';
+import { entriesOf, possibleEnd } from '#grader/parts/scenarios/raft/fake-messages';
 import type { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 import type { ScenarioContext } from '#harness/scenario/context';
+import type { LogState } from '#kit/raft/state';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 
 /** The last entry of a log, as a vote request names it. */
@@ -16,6 +17,19 @@ export interface LogEnd {
 export function withOffsets(context: ScenarioContext, { index, logTerm }: LogEnd): LogEnd {
   if (index === 0) return { index, logTerm };
   return { index: index + context.setting(INDEX_OFFSET), logTerm: logTerm + context.setting(TERM_OFFSET) };
+}
+
+/** The ends of other logs, near to and far from the end of this one, which comes first. */
+export function endsAround({ entries, snapshotIndex, snapshotTerm, committed }: LogState): LogEnd[] {
+  const [index, logTerm] = [snapshotIndex + entries.length, entries.at(-1)?.term ?? snapshotTerm];
+  const firstOfTerm = entries.find(({ term }) => term === logTerm)?.index ?? index;
+  const sameTerm = [index, index + 1, 2 * index, Math.max(firstOfTerm, index - 1), firstOfTerm];
+  return [
+    ...sameTerm.map((each) => ({ index: each, logTerm })),
+    { index: committed + 1, logTerm: logTerm + 1 },
+    { index: 2 * index, logTerm: logTerm - 1 },
+    { index: 0, logTerm: 0 },
+  ].map((end) => possibleEnd(end));
 }
 
 /** Like `storageWith`, with the run's offsets added to all indexes and terms. */

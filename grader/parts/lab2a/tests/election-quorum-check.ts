@@ -1,5 +1,6 @@
 import { ALL_FIELDS } from '#grader/parts/scenarios/settings';
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { largeRunsCase } from '#grader/parts/scenarios/raft/drawn-padding';
 import { CONGRUENT_NUMBERS } from '#grader/parts/scenarios/raft/extremes';
 import { TIMEOUTS } from '#grader/parts/scenarios/raft/election-settings';
 import { thesis } from '#grader/parts/scenarios/references';
@@ -9,7 +10,7 @@ import { heartbeatResponse } from '#grader/parts/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 
 import { hearsCongruentMembers } from './congruent-numbers';
-import { randomResponses } from './election-quorum-random';
+import { largeResponses, randomResponses } from './election-quorum-random';
 import { leadsWithExtremeTimeouts } from './range-ends';
 
 const PROPERTY = 'quorum check';
@@ -37,6 +38,7 @@ export const quorumCheck = gradedTest('lab2aa', 'quorum-check', {
       onlyWith: ALL_FIELDS,
       isPart: true,
     }),
+    largeRunsCase('The quorum check works with a huge log, and after a long time', 10, largeResponses),
   ],
 });
 

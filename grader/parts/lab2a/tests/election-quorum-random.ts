@@ -12,7 +12,9 @@ import { heartbeatResponse, storageWith, vote } from '#grader/parts/scenarios/ra
 import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 import { quantity } from '#kit/quantity';
 
+import { drawIndexes } from './election-logs';
 import { standingOf } from './election-model';
+import { groupWithLongLog, stayForLong, winElection } from './roles';
 
 const PROPERTY = 'quorum check';
 const RESPONSES = purpose('responses to a leader that checks its quorum');
@@ -35,8 +37,22 @@ export async function randomResponses(context: ScenarioContext, number: number):
   // The late responses need an earlier term that node 1 can have led.
   const storage = () => storageWith([], { term: 1, vote: 1 });
   const group = await ScriptedGroup.start(context, { size, checkQuorum: true, replicates: false, storage });
+  leadSeveralTerms(group, draws);
+}
+
+/** As `randomResponses`, with a huge log, and perhaps after many elections or a long time in office. */
+export async function largeResponses(context: ScenarioContext, draws: Draws): Promise<void> {
+  const options = { size: draws.between(2, 6), checkQuorum: true, replicates: false };
+  const group = await groupWithLongLog(context, draws, options);
+  if (group.driver(1).node.inspect().log.entries.length > 0) drawIndexes(draws, group, 1);
+  if (draws.oneIn(4)) stayForLong(group);
+  leadSeveralTerms(group, draws, () => draws.oneIn(8));
+}
+
+function leadSeveralTerms(group: ScriptedGroup, draws: Draws, leadsForLong = (): boolean => false): void {
   for (let time = 0; time < TERMS; time++) {
     winElection(group, draws.below(group.electionTicks));
+    if (leadsForLong()) stayForLong(group);
     expectLeads(group, group.status(1), 'when a majority had voted for it');
     for (let checks = 0; checks < CHECKS_MAX && group.status(1).role === 'leader'; checks++) {
       const when = checks === 0 ? 'its election' : `its quorum check number ${checks}`;
@@ -44,17 +60,6 @@ export async function randomResponses(context: ScenarioContext, number: number):
     }
     if (group.status(1).role === 'leader') return;
   }
-}
-
-/** Node 1 wins an election after some ticks as a candidate. No follower responds to its first heartbeats. */
-function winElection(group: ScriptedGroup, ticksBefore: number): void {
-  group.becomeCandidate(1);
-  group.tick(1, ticksBefore);
-  const { term } = group.status(1);
-  for (const from of group.ids.slice(1)) {
-    if (group.status(1).role !== 'leader') group.step(1, vote({ from, to: 1, term }));
-  }
-  group.takeInFlight();
 }
 
 /**

@@ -6,6 +6,7 @@
  */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/parts/scenarios/draws';
+import { largeRunsCase } from '#grader/parts/scenarios/raft/drawn-padding';
 import { APPEND_LIMITS, INDEX_OFFSET, TERM_OFFSET, TIMEOUTS } from '#grader/parts/scenarios/raft/election-settings';
 import { returningLeadersCase } from '#grader/parts/scenarios/raft/returning-leaders';
 import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/parts/scenarios/settings';
@@ -36,9 +37,16 @@ import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 import { quantity } from '#kit/quantity';
 
 import { answersOldRequest } from './scenarios/old-requests';
-import { type LogEnd, compactedStorage, drawIndexes, storageWithOffsets, withOffsets } from './election-logs';
+import {
+  type LogEnd,
+  compactedStorage,
+  drawIndexes,
+  endsAround,
+  storageWithOffsets,
+  withOffsets,
+} from './election-logs';
 import { ElectionModel, type ExpectedResponse, isResponse, provesLeader, standingOf } from './election-model';
-import { groupWith, ROLES } from './roles';
+import { ROLES, groupWith, groupWithLongLog, stayForLong, winElection } from './roles';
 
 const RULES = purpose('election rules');
 const STEPS = 150;
@@ -64,6 +72,7 @@ const LAST_ENTRIES: readonly LogEnd[] = [
 const SITUATIONS = [...ROLES, 'removed', 'new'] as const;
 type Situation = (typeof SITUATIONS)[number];
 const CLUSTER_STEPS = 40;
+const LARGE_STEPS = 60;
 
 /** The messages of later parts that reach `checkTerm`. Of the pre-votes, only a rejection does. */
 const LATER_TYPES = [
@@ -87,6 +96,7 @@ export const electionRules = gradedTest('lab2aa', 'election-rules', {
       onlyWith: CLUSTER_INPUTS,
     }),
     returningLeadersCase('lab2aa', { sizes: [3, 2], rounds: 6 }),
+    largeRunsCase('The rules hold with a huge log, and after a long time in any role', 24, largeInputs),
   ],
 });
 
@@ -119,13 +129,28 @@ async function clusterInputs(context: ScenarioContext, situation: Situation): Pr
   for (const _ of draws.steps('inputs', CLUSTER_STEPS, STRIDE)) await run.step();
 }
 
+/** Half of the runs begin with a long time in the node's role, and each has some timeouts without any message. */
+async function largeInputs(context: ScenarioContext, draws: Draws): Promise<void> {
+  const group = await groupWithLongLog(context, draws, { size: draws.between(3, 5), replicates: false });
+  const role = draws.oneOf(ROLES);
+  if (role === 'leader') winElection(group, 0);
+  else if (role === 'candidate') group.becomeCandidate(1);
+  else group.responsesTo(1, heartbeat({ from: 2, to: 1, term: group.status(1).term + 1 }));
+  if (draws.oneIn(2)) stayForLong(group);
+  const run = new ElectionRun(draws, group, 'large');
+  for (const _ of draws.steps('inputs', LARGE_STEPS, STRIDE)) {
+    if (draws.oneIn(15)) run.tickInSilence();
+    else await run.step();
+  }
+}
+
 class ElectionRun {
   /** The node under test. */
   private readonly id: number;
   /** A non-member. If the ids are large, it can equal a member in its lower 32 bits. */
   private readonly stranger: number;
   /** The logs of the candidates. The first is equal to the node's own, unless the node is new. */
-  private readonly logEnds: readonly LogEnd[];
+  private logEnds: readonly LogEnd[];
   private readonly ownEnd: LogEnd;
   private readonly model: ElectionModel;
   /** The leader of each term. */
@@ -143,28 +168,30 @@ class ElectionRun {
   constructor(
     private readonly draws: Draws,
     private readonly group: ScriptedGroup,
-    private readonly situation?: Situation,
+    private readonly situation?: Situation | 'large',
   ) {
     this.id = group.ids[0]!;
     this.stranger = this.id === 1 ? 9 : 2;
     // A compacted log is committed, so an entry of a later term comes after all of it.
     const ends = situation === undefined ? LAST_ENTRIES : LAST_ENTRIES.with(2, { index: 5, logTerm: 4 });
     this.logEnds = ends.map((end) => withOffsets(group.context, end));
+    this.log = this.prepareLog();
     this.ownEnd = situation === 'new' ? { index: 0, logTerm: 0 } : this.logEnds[0]!;
     const status = group.status(this.id);
     this.before = status;
     const { index, logTerm: term } = this.ownEnd;
     this.model = new ElectionModel(status, { index, term }, group.electionTicks);
     if (status.leader !== 0) this.leaders.set(status.term, status.leader);
-    this.log = this.prepareLog();
   }
 
   /** In a cluster, the end of a log can be unstable, and a part of it is committed or applied. @returns a copy */
   private prepareLog(): LogState {
     const { draws, group, id } = this;
     const { log } = group.driver(id).node.inspect();
-    if (group.context.setting(CLUSTER_INPUTS) && log.entries.length > 0)
+    const isLarge = this.situation === 'large';
+    if ((isLarge || group.context.setting(CLUSTER_INPUTS)) && log.entries.length > 0)
       this.inputs.push(drawIndexes(draws, group, id));
+    if (isLarge) this.logEnds = endsAround(log);
     return { ...log, entries: [...log.entries] };
   }
 
@@ -176,6 +203,11 @@ class ElectionRun {
     else if (what === 'campaign' && isMember) this.campaign();
     else if (what === 'tick' && isMember) this.tick();
     else this.receive(this.withContents(this.anyMessage()));
+    this.expectSameLog();
+  }
+
+  tickInSilence(): void {
+    for (let left = 2 * this.group.electionTicks; left > 0; left--) this.tick();
     this.expectSameLog();
   }
 

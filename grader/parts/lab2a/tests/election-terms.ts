@@ -51,7 +51,7 @@ export const higherTerm = gradedTest('lab2aa', 'higher-term', {
   title:
     'If a node receives a message with a higher term, the node becomes a follower in that term and clears its vote',
   points: 1,
-  settings: [LATER_PARTS, PADDING],
+  settings: [LATER_PARTS],
   references: paper('section 5.1'),
   docsAnchor: 'terms',
   cases: () => [
@@ -94,7 +94,7 @@ export const lowerTerm = gradedTest('lab2aa', 'lower-term', {
   title:
     'A message with a lower term changes nothing. If the message is a request, the node responds with its current term',
   points: 1,
-  settings: [...TIMEOUTS, PADDING],
+  settings: TIMEOUTS,
   references: paper('section 5.1'),
   docsAnchor: 'terms',
   cases: () => [

@@ -23,7 +23,7 @@ const PROPERTY = 'votes';
 export const oneVote = gradedTest('lab2aa', 'one-vote', {
   title: 'A node votes for at most one candidate per term, even if it restarts',
   points: 1,
-  settings: [CONGRUENT_NUMBERS, PADDING],
+  settings: [CONGRUENT_NUMBERS],
   references: paper('section 5.2'),
   docsAnchor: 'votes',
   cases: () => [
@@ -123,7 +123,7 @@ const CANDIDATES: readonly Candidate[] = [
 export const upToDate = gradedTest('lab2aa', 'up-to-date', {
   title: "A node grants its vote only if the candidate's log is at least as up to date as the node's own log",
   points: 1,
-  settings: [...TIMEOUTS, INDEX_OFFSET, TERM_OFFSET, CONGRUENT_NUMBERS, PADDING],
+  settings: [...TIMEOUTS, INDEX_OFFSET, TERM_OFFSET, CONGRUENT_NUMBERS],
   references: paper('section 5.4.1'),
   docsAnchor: 'votes',
   casesAreParts: false,

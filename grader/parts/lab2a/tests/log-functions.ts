@@ -5,6 +5,7 @@
  */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/parts/scenarios/draws';
+import { largeRunsCase, drawPadding } from '#grader/parts/scenarios/raft/drawn-padding';
 import { possibleEnd } from '#grader/parts/scenarios/raft/fake-messages';
 import { VALUE_PREFIX } from '#grader/parts/scenarios/settings';
 import { paper } from '#grader/parts/scenarios/references';
@@ -25,20 +26,23 @@ import { chosenBatch } from './scenarios/append-model';
 import { KeptArrays } from './log-kept-arrays';
 import { type LogModule, LogModel, loadLogModule } from './log-model';
 import { LONG_ENTRIES, callsOnPaddedLog } from './log-padded';
-import { INDEX_OFFSET, LOG_SETTINGS, type Position, drawnEntry, logOrigin } from './log-settings';
+import { INDEX_OFFSET, LOG_SETTINGS, type Position, drawnEntry, logOrigin, tinyEntry } from './log-settings';
 import { checkLongLog } from './long-log';
-import { copyEntries, printEntries as print, printPosition } from './read-log';
+import { areSameEntries, copyEntries, printEntries as print, printPosition } from './read-log';
 
 const PROPERTY: Property = 'log';
 const LOG_CALLS = purpose('log functions');
 const CALLS = 250;
+const LARGE_CALLS = 60;
+/** In a long log, `termAt` is called for about this many indexes, and around both ends. */
+const TERMS_READ = 50;
 const CALL_WEIGHTS = { append: 3, maybeAppend: 6, commitTo: 2, advance: 2, compact: 1, reset: 1 };
 
 export const logFunctions = gradedTest('lab2ab', 'log-functions', {
   title: 'The functions of log.ts are correct for any log, even a compacted log',
   points: 1,
   seeds: 10,
-  settings: [...LOG_SETTINGS, PADDING],
+  settings: LOG_SETTINGS,
   recordsName: true,
   references: paper('section 5.3, and figure 2, AppendEntries'),
   docsAnchor: 'log',
@@ -54,6 +58,7 @@ export const logFunctions = gradedTest('lab2ab', 'log-functions', {
         (_, long) => callsOnPaddedLog(context, log, long),
         { each: LONG_ENTRIES, onlyWith: PADDING },
       ),
+      largeRunsCase('After each random call with many entries, log.ts agrees with the model', 5, largeCalls),
     ];
   },
 });
@@ -67,6 +72,18 @@ function randomCalls(context: ScenarioContext, log: LogModule): void {
   const draws = new Draws(context, LOG_CALLS);
   const calls = new LogCalls(context, log, draws);
   for (const _ of draws.steps('calls', CALLS)) {
+    calls.changeLog();
+    calls.expectState();
+    calls.expectReads();
+  }
+  calls.expectKept();
+}
+
+/** As `randomCalls`, but any list of entries, and any distance between two indexes, may be large. */
+async function largeCalls(context: ScenarioContext, draws: Draws): Promise<void> {
+  const drawExtra = (): number => drawPadding(context, draws, 'entries of a call', 4);
+  const calls = new LogCalls(context, await loadLogModule(context), draws, drawExtra);
+  for (const _ of draws.steps('calls', LARGE_CALLS)) {
     calls.changeLog();
     calls.expectState();
     calls.expectReads();
@@ -92,6 +109,7 @@ class LogCalls {
     private readonly context: ScenarioContext,
     private readonly log: LogModule,
     private readonly draws: Draws,
+    private readonly drawExtra = (): number => 0,
   ) {
     this.model = new LogModel(logOrigin(context));
     this.state = this.model.state();
@@ -156,10 +174,18 @@ class LogCalls {
   /** Creates random entries that follow an entry of `previousTerm`. */
   private entries(first: number, previousTerm: number, count: number): Entry[] {
     let term = previousTerm;
-    return Array.from({ length: count }, (_, i) => {
-      if (this.draws.oneIn(3) || term === 0) term = this.newTerm(term);
-      return drawnEntry(this.context, { index: first + i, term }, new Uint8Array(this.draw(6)).fill(this.draw(256)));
+    const extra = count === 0 ? 0 : this.drawExtra();
+    const hasManyTerms = extra > 0 && this.draws.oneIn(3);
+    const fillers = Array.from({ length: extra }, (_, i) => {
+      if (hasManyTerms || i === 0) term = this.newTerm(term);
+      return tinyEntry({ index: first + i, term });
     });
+    const others = Array.from({ length: count }, (_, i) => {
+      if (this.draws.oneIn(3) || term === 0) term = this.newTerm(term);
+      const data = new Uint8Array(this.draw(6)).fill(this.draw(256));
+      return drawnEntry(this.context, { index: first + extra + i, term }, data);
+    });
+    return copyEntries(fillers).concat(others);
   }
 
   private append(): void {
@@ -181,7 +207,8 @@ class LogCalls {
     // Even the last committed entry can differ from a deposed leader's: see `conflictsWithCommitted`.
     const differs = this.draws.oneIn(3) && index > 0 && index >= model.committed;
     const term = differs ? this.newTerm(termThere) : termThere;
-    const same = differs ? [] : model.between(index, Math.max(this.draw(2) * model.committed, index + this.draw(4)));
+    const drawEnd = (): number => Math.max(this.draw(2) * model.committed, index + this.draw(4) + this.drawExtra());
+    const same = differs ? [] : model.between(index, drawEnd());
     const next = index + same.length + 1;
     const others = this.entries(next, same.at(-1)?.term ?? term, next > model.committed ? this.draw(4) : 0);
     // If the log already has an entry with the same index and term, reuse its data: in Raft such entries are identical.
@@ -228,7 +255,7 @@ class LogCalls {
   /** A snapshot replaces the log only if the log lacks the snapshot's last entry. */
   private resetTo(): void {
     const { committed, lastIndex, lastTerm } = this.model;
-    const index = committed + 1 + this.draw(5);
+    const index = committed + 1 + this.draw(5) + this.drawExtra();
     const continuesTerm = this.draws.oneIn(2) && index > lastIndex && lastTerm > 0;
     const term = continuesTerm ? lastTerm : this.newTerm(lastTerm);
     this.begin(`resetTo(${index}, ${term})`);
@@ -246,6 +273,7 @@ class LogCalls {
       // log matching.
       this.property = field === 'stable' && property === 'appends' ? 'log matching' : property;
       const printField = (value: unknown): string => (Array.isArray(value) ? print(value) : String(value));
+      if (field === 'entries' && areSameEntries(this.state.entries, expected)) continue;
       this.expectEqual(this.state[field as keyof LogState], expected, `${field} of the log`, printField, () => ({
         unsafe: harmsLog(this.state, this.model.state(), this.promised),
       }));
@@ -258,7 +286,10 @@ class LogCalls {
     this.property = PROPERTY;
     this.expectEqual(log.lastIndex(state), model.lastIndex, 'lastIndex');
     this.expectEqual(log.lastTerm(state), model.lastTerm, 'lastTerm');
+    const stride = Math.ceil((1 + model.lastIndex - model.snapshotIndex) / TERMS_READ);
     for (let index = Math.max(0, model.snapshotIndex - 2); index <= model.lastIndex + 2; index++) {
+      const isNearEnd = index <= model.snapshotIndex + 2 || index >= model.lastIndex - 2;
+      if (!isNearEnd && index % stride !== 0) continue;
       this.expectEqual(log.termAt(state, index), model.termAt(index), `termAt(${index})`);
     }
     const { index, term } = this.drawPosition(model.lastTerm - 1);
@@ -272,7 +303,7 @@ class LogCalls {
     if (this.draws.oneIn(8) && model.origin.term === 0) this.expectHint({ index, term: 0 });
     this.property = PROPERTY;
     const from = model.snapshotIndex + 1 + this.draw(model.lastIndex - model.snapshotIndex + 1);
-    const maxBytes = 1 + this.draw(15) + 2 * this.context.setting(VALUE_PREFIX);
+    const maxBytes = 1 + this.draw(15) + 2 * this.drawExtra() + 2 * this.context.setting(VALUE_PREFIX);
     const batch = log.entriesFrom(state, from, maxBytes);
     const expected = chosenBatch(model.entriesFrom(from, maxBytes), batch);
     this.expectEntries(batch, expected, `entriesFrom(${from}, ${maxBytes})`, hasWrongEntry);
@@ -311,7 +342,8 @@ class LogCalls {
     what: string,
     isHarmful: typeof hasWrongEntry,
   ): void {
-    this.expectEqual(found, expected, what, print, () => ({ unsafe: isHarmful(found, expected) }));
+    if (!areSameEntries(found, expected))
+      this.expectEqual(found, expected, what, print, () => ({ unsafe: isHarmful(found, expected) }));
     this.kept.add(`returned by ${what}`, found);
   }
 

@@ -1,9 +1,8 @@
-import { equalValues } from '#harness/checkers/difference';
 import { checkSame } from '#harness/scenario/check';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { Entry } from '#kit/wire/raft';
 
-import { copyEntries, printEntries } from './read-log';
+import { areSameEntries, copyEntries, printEntries } from './read-log';
 
 /** The arrays that were passed to or returned by the functions of log.ts, each with its content at that time. */
 export class KeptArrays {
@@ -18,7 +17,7 @@ export class KeptArrays {
   /** Checks that no call has modified an array that an earlier call received or returned. */
   check(notes: SubjectNotes): void {
     for (const { what, entries, content } of this.kept) {
-      if (equalValues(entries, content)) continue;
+      if (areSameEntries(entries, content)) continue;
       notes.result(() => `the array ${what} has changed since`);
       checkSame(entries, content, 'log', {
         print: printEntries,

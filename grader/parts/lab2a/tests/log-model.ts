@@ -63,7 +63,7 @@ export class LogModel {
   }
 
   append(entries: readonly Entry[]): void {
-    this.whole.push(...copyEntries(entries));
+    this.whole = this.whole.concat(copyEntries(entries));
   }
 
   maybeAppend(index: number, term: number, entries: readonly Entry[]): number | undefined {
@@ -87,11 +87,12 @@ export class LogModel {
 
   entriesFrom(from: number, maxBytes: number): readonly Entry[] {
     const entries = this.between(from - 1);
-    const fits = (count: number): boolean =>
-      entries.slice(0, count).reduce((sum, { data }) => sum + data.length, 0) <= maxBytes;
-    let count = Math.min(1, entries.length);
-    while (count < entries.length && fits(count + 1)) count++;
-    return entries.slice(0, count);
+    let bytes = 0;
+    for (const [i, { data }] of entries.entries()) {
+      bytes += data.length;
+      if (bytes > maxBytes && i > 0) return entries.slice(0, i);
+    }
+    return entries;
   }
 
   commitTo(index: number): void {

@@ -2,6 +2,7 @@
 import * as shared from '#grader/parts/scenarios/settings';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Setting } from '#harness/scenario/settings';
+import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Entry, EntryType } from '#kit/wire/raft';
@@ -42,10 +43,18 @@ export function storageAfter({ index, term }: Position): MemoryRaftStorage {
   return storage;
 }
 
+const TINY_DATA = ['', 'a', 'b', 'cd', 'e'].map((text) => bytesOf(text));
+
 const ENTRY_TYPES = [EntryType.EntryNormal, EntryType.EntryConfChange, EntryType.EntryConfChangeV2];
 
 /** An entry with the run's types and prefix. Its type depends on its position, so all copies of an entry agree. */
 export function drawnEntry(context: ScenarioContext, { index, term }: Position, data: Uint8Array): Entry {
   const type = context.setting(ALL_ENTRY_TYPES) ? ENTRY_TYPES[(index + term) % ENTRY_TYPES.length] : undefined;
   return makeEntry(term, index, shared.withPrefix(context, shared.VALUE_PREFIX, data), type);
+}
+
+/** An entry of the padding, for tests that copy and compare its data often. Its content depends on its position. */
+export function tinyEntry({ index, term }: Position): Entry {
+  const type = index % 7 === 0 ? EntryType.EntryConfChange : EntryType.EntryNormal;
+  return makeEntry(term, index, TINY_DATA[(index + term) % TINY_DATA.length], type);
 }

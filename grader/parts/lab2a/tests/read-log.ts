@@ -3,13 +3,17 @@ import { hasWrongEntry } from '#harness/checkers/raft/harm';
 import { copyBytes, printBytes } from '#kit/bytes';
 import { type Entry, EntryType, MessageType } from '#kit/wire/raft';
 import { heartbeat } from '#grader/parts/scenarios/raft/fake-messages';
+import { describeRuns } from '#grader/parts/scenarios/raft/padded-log';
 import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 import { ScriptedMember } from '#grader/parts/scenarios/raft/scripted-member';
+import { equalValues } from '#harness/checkers/difference';
 
 import type { Position } from './log-settings';
 
 /** More than enough heartbeats to send any log of a test. */
 const HEARTBEATS_MAX = 60;
+
+const LISTED_MAX = 40;
 
 /**
  * Reads a node's log through its messages: makes it the leader of new members with empty logs, and collects its
@@ -66,7 +70,25 @@ export function printEntry({ index, term, data, entryType }: Entry): string {
 }
 
 export function printEntries(entries: readonly Entry[]): string {
-  return entries.map(printEntry).join(' ') || 'none';
+  return entries.length > LISTED_MAX ? printPositions(entries) : entries.map(printEntry).join(' ') || 'none';
+}
+
+/** `1@1 2@1 3@2`. Of many entries, it names only the ends of the terms. */
+export function printPositions(entries: readonly Entry[]): string {
+  if (entries.length <= LISTED_MAX) return entries.map(printPosition).join(' ') || 'none';
+  return describeRuns(entries);
+}
+
+/** Like `equalValues`, but fast enough for a long log after each input. */
+export function isSameEntry(one: Entry, other: Entry | undefined): boolean {
+  if (other === undefined || one.index !== other.index || one.term !== other.term) return false;
+  return one.entryType === other.entryType && equalValues(one.data, other.data);
+}
+
+export function areSameEntries(found: readonly Entry[] | undefined, expected: readonly Entry[]): boolean {
+  return (
+    Array.isArray(found) && found.length === expected.length && expected.every((each, i) => isSameEntry(each, found[i]))
+  );
 }
 
 /** Copies the entries and their data, so that a solution cannot change what a test expects. */

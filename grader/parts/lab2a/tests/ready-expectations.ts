@@ -1,12 +1,14 @@
 import { paper } from '#grader/parts/scenarios/references';
 import { checkSame } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
-import { describeHardState, describeIndexes } from '#harness/trace/describe-ready';
+import { describeHardState } from '#harness/trace/describe-ready';
 import type { DescribeSubject } from '#harness/verdict/subject';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import type { Ready } from '#kit/raft/ready';
 import type { Entry, HardState } from '#kit/wire/raft';
+
+import { printPositions } from './read-log';
 
 export const READY = 'ready';
 
@@ -47,7 +49,7 @@ export function expectEntries(
   about?: DescribeSubject,
 ): void {
   checkSame(actual, expected, property, {
-    print: describeIndexes,
+    print: printPositions,
     message: (wanted, found) => `${what}: expected entries ${wanted}, found ${found}.`,
     about,
   });

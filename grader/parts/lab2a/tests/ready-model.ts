@@ -42,7 +42,8 @@ export class ReadyModel {
   append(entries: readonly Entry[], commit: number): void {
     for (const entry of copyEntries(entries)) {
       if (this.termAt(entry.index) === entry.term) continue;
-      this.log = [...this.between(this.origin.index, entry.index - 1), entry];
+      this.log.length = entry.index - 1 - this.origin.index;
+      this.log.push(entry);
       this.stable = Math.min(this.stable, entry.index - 1);
     }
     this.commit = Math.max(this.commit, commit);

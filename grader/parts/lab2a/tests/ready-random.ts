@@ -5,6 +5,7 @@
  * the entries that are stable, committed and applied. Its `expected` says what a ready must contain.
  */
 import { Draws } from '#grader/parts/scenarios/draws';
+import { drawPadding } from '#grader/parts/scenarios/raft/drawn-padding';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
@@ -16,10 +17,11 @@ import type { Ready } from '#kit/raft/ready';
 import { type Entry, MessageType } from '#kit/wire/raft';
 import { quantity } from '#kit/quantity';
 import { possibleEnd } from '#grader/parts/scenarios/raft/fake-messages';
+import { listFirst } from '#grader/parts/scenarios/raft/node-among-fakes';
 import { ScriptedNode, loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 
-import { ID_OFFSET, drawnEntry, logOrigin, storageAfter } from './log-settings';
-import { copyEntries } from './read-log';
+import { ID_OFFSET, drawnEntry, logOrigin, storageAfter, tinyEntry } from './log-settings';
+import { copyEntries, printPositions } from './read-log';
 import { READY, expectEntries, expectHardState } from './ready-expectations';
 import { ReadyModel } from './ready-model';
 
@@ -36,6 +38,13 @@ export async function randomReadies(context: ScenarioContext): Promise<void> {
   const draws = new Draws(context, RANDOM_READIES, 1);
   const run = new ReadyRun(context, draws, await loadCode(context));
   for (const _ of draws.steps('inputs', STEPS, STRIDE)) run.step();
+}
+
+/** As `randomReadies`, but any append may have many entries, and many responses may wait for one ready. */
+export async function largeReadies(context: ScenarioContext, draws: Draws): Promise<void> {
+  const run = new ReadyRun(context, draws, await loadCode(context));
+  run.isLarge = true;
+  for (const _ of draws.steps('inputs', STEPS / 2, STRIDE)) run.step();
 }
 
 /** The node's members lack itself and its leader. A new node has none, and no log until a snapshot arrives. */
@@ -58,6 +67,7 @@ export async function readiesOfNonMembers(context: ScenarioContext): Promise<voi
 type Code = Awaited<ReturnType<typeof loadCode>>;
 
 class ReadyRun {
+  isLarge = false;
   private readonly model: ReadyModel;
   private readonly members: readonly number[];
   private node: ScriptedNode;
@@ -107,9 +117,13 @@ class ReadyRun {
 
   private entries(first: number, count: number): Entry[] {
     const term = this.leaderTerm;
-    return Array.from({ length: count }, (_, i) =>
-      drawnEntry(this.context, { index: first + i, term }, bytesOf(`${first + i} of term ${term}`)),
-    );
+    const extra = this.isLarge && count > 0 ? drawPadding(this.context, this.draws, 'entries of an append', 4) : 0;
+    return Array.from({ length: count + extra }, (_, i) => {
+      const position = { index: first + i, term };
+      return i < count
+        ? drawnEntry(this.context, position, bytesOf(`${first + i} of term ${term}`))
+        : tinyEntry(position);
+    });
   }
 
   private sendAppend(after: number, entries: readonly Entry[]): void {
@@ -117,7 +131,7 @@ class ReadyRun {
     const last = after + entries.length;
     const commit = Math.min(last, this.draws.between(model.commit, Math.max(model.commit, last)));
     const afterTerm = model.termAt(after)!;
-    const what = entries.map(({ index, term }) => `${index}@${term}`).join(' ') || 'no entries';
+    const what = entries.length === 0 ? 'no entries' : printPositions(entries);
     this.inputs.push(`an append of ${what} after ${after}@${afterTerm}, with commit index ${commit}`);
     model.append(entries, commit);
     this.node.append(this.leaderTerm, [after, afterTerm], entries, commit);
@@ -135,9 +149,12 @@ class ReadyRun {
     const { model } = this;
     if (this.leaderTerm === 0 || this.node.status.term > this.leaderTerm) return;
     const commit = this.draws.between(model.origin.index, model.lastIndex);
-    this.inputs.push(`a heartbeat with commit index ${commit}`);
-    this.node.step(MessageType.MsgHeartbeat, 2, { term: this.leaderTerm, commit });
-    model.append([], commit);
+    const extra = this.isLarge ? drawPadding(this.context, this.draws, 'more heartbeats', 3) : 0;
+    this.inputs.push(`${extra === 0 ? 'a heartbeat' : `${1 + extra} heartbeats`} with commit index ${commit}`);
+    for (let left = 1 + extra; left > 0; left--) {
+      this.node.step(MessageType.MsgHeartbeat, 2, { term: this.leaderTerm, commit });
+      model.append([], commit);
+    }
   }
 
   private requestVote(): void {
@@ -190,7 +207,9 @@ class ReadyRun {
 
   private expectContents(ready: Ready, { hardState, messages }: Pick<Ready, 'hardState' | 'messages'>): void {
     const { node, model } = this;
-    const { entries, appliedMin, appliedMax } = model.expected();
+    const { entries, appliedMin: stable, appliedMax } = model.expected();
+    // A node may leave a part of a large backlog for its next readies.
+    const appliedMin = this.isLarge ? Math.min(stable, model.applied + 1) : stable;
     this.expectNothingDone();
     expectHardState(ready.hardState, hardState, `${this.what()}\nTo persist`);
     expectEntries(ready.entries, entries, `${this.what()}\nTo persist`);
@@ -206,7 +225,7 @@ class ReadyRun {
       quantity(length, 'message'),
     );
     checkSame(ready.messages, messages, READY, {
-      print: (all) => all.map(describeInput).join('; '),
+      print: (all) => listFirst(all.map(describeInput), '; '),
       message: (expected, found) => `${this.what()}\nExpected the messages of the state: ${expected}. Found: ${found}.`,
     });
     this.check(

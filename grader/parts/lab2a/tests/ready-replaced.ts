@@ -3,6 +3,7 @@
  * `node.append(2, [4, 1], …, 5)`, the leader of term 2 sends entries that follow entry 4@1, and the commit index 5.
  */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { largeRunsCase } from '#grader/parts/scenarios/raft/drawn-padding';
 import { returningLeadersCase } from '#grader/parts/scenarios/raft/returning-leaders';
 import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { check, checkEqual } from '#harness/scenario/check';
@@ -13,7 +14,7 @@ import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
 import { ID_OFFSET, LOG_SETTINGS } from './log-settings';
 import { checkLongReady } from './long-log';
 import { READY_TEST, READY, entries, expectEntries, toApply } from './ready-expectations';
-import { randomReadies, readiesOfNonMembers } from './ready-random';
+import { largeReadies, randomReadies, readiesOfNonMembers } from './ready-random';
 
 /** A log of three entries becomes shorter, keeps its length, or becomes longer. */
 const LAST_INDEXES = [2, 3, 5];
@@ -44,6 +45,7 @@ export const changesBeforeAdvance = gradedTest('lab2ac', 'changes-between-ready-
       onlyWith: CLUSTER_INPUTS,
       isPart: true,
     }),
+    largeRunsCase('The readies are right after any large inputs', 8, largeReadies),
   ],
 });
 

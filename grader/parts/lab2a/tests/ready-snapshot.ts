@@ -63,7 +63,6 @@ export const snapshotInReady = gradedTest('lab2ac', 'ready-with-snapshot', {
     ...APPEND_LIMITS,
     { ...VALUE_PREFIX, values: [300, 70_000] },
     CONGRUENT_NUMBERS,
-    PADDING,
   ],
   title: 'A pending snapshot appears in exactly one ready. The entries that follow the snapshot are applied after it',
   casesAreParts: false,

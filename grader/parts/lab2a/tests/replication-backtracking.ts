@@ -51,7 +51,6 @@ const LOGS: readonly Logs[] = [
 export const backtracking = gradedTest('lab2ab', 'backtracking', {
   title: `If a follower has 1,000 conflicting or missing entries, it catches up within ${BUDGET} messages`,
   points: 1,
-  settings: [PADDING],
   references: paper('section 5.3, the last paragraphs'),
   docsAnchor: 'backtracking',
   casesAreParts: false,

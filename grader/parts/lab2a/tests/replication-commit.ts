@@ -29,7 +29,7 @@ export const commitBounds = gradedTest('lab2ab', 'commit-bounds', {
     "A follower's commit index never decreases. A follower commits an entry only if it knows that the " +
     'leader has the same entry',
   points: 1,
-  settings: [CONGRUENT_NUMBERS, PADDING, CLUSTER_INPUTS],
+  settings: [CONGRUENT_NUMBERS, CLUSTER_INPUTS],
   references: paper('section 5.3 and figure 2, AppendEntries, rule 5'),
   docsAnchor: 'commit',
   cases: () => [

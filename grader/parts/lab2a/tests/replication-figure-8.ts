@@ -19,7 +19,6 @@ const FROM_LEADER: readonly MessageType[] = [MessageType.MsgAppend, MessageType.
 export const figure8 = gradedTest('lab2ab', 'figure-8', {
   title: 'A leader commits an entry of an earlier term only together with an entry of its own term',
   points: 1,
-  settings: [PADDING],
   references: paper('section 5.4.2 and figure 8'),
   docsAnchor: 'commit',
   cases: () => [

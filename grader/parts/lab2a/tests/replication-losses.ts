@@ -26,7 +26,6 @@ const HEARTBEATS = 10;
 export const losses = gradedTest('lab2ab', 'losses', {
   title: 'A leader does not flood a silent follower with appends. When the follower responds, replication resumes',
   points: 1,
-  settings: [PADDING],
   references: thesis('section 10.2.2'),
   docsAnchor: 'pipelining',
   cases: () => [

@@ -3,7 +3,7 @@ import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 
 import { LogModel } from './log-model';
 import { NO_ENTRY } from './log-settings';
-import { printPosition } from './read-log';
+import { printPositions } from './read-log';
 
 /**
  * A model of the leader of a term: figure 2, "Rules for Servers", and section 5.4.2. Its first entry is already in the
@@ -58,8 +58,9 @@ export class LeaderModel {
   }
 
   private maybeCommit(): void {
-    for (let candidate = this.commit + 1; candidate <= this.lastIndex; candidate++) {
-      if (this.termAt(candidate) === this.term && this.isOnMajority(candidate)) this.commit = candidate;
+    for (const candidate of [this.lastIndex, ...this.matches.values()]) {
+      if (this.termAt(candidate) === this.term && this.isOnMajority(candidate))
+        this.commit = Math.max(this.commit, candidate);
     }
   }
 
@@ -102,14 +103,18 @@ export function describeResponse({ msgType, reject, index }: Response): string {
 /** A model of a follower: AppendEntries in figure 2 of the Raft paper, with the responses of the lesson. */
 export class FollowerModel {
   private readonly log: LogModel;
-  /** The follower's log before the last message, for failure messages: `1@1 2@1 3@4`. */
-  before = '';
+  private entriesBefore: readonly Entry[] = [];
   /** Whether the last message showed that the follower's last entry conflicts with the leader's log. */
   private isLastInConflict = false;
 
   constructor(log: readonly Entry[], origin = NO_ENTRY) {
     this.log = new LogModel(origin);
     this.log.append(log);
+  }
+
+  /** The follower's log before the last message, for failure messages: `1@1 2@1 3@4`. */
+  get before(): string {
+    return this.entriesBefore.length === 0 ? 'empty' : printPositions(this.entriesBefore);
   }
 
   /** Its entries after `origin`. */
@@ -144,7 +149,7 @@ export class FollowerModel {
    * @param acknowledged the index in the real follower's response, which shows its choice
    */
   respond(message: Message, acknowledged?: number): Response {
-    this.before = this.entries.map(printPosition).join(' ') || 'empty';
+    this.entriesBefore = this.entries.slice();
     this.isLastInConflict = false;
     if (message.msgType !== MessageType.MsgAppend) {
       this.log.commitTo(message.commit);

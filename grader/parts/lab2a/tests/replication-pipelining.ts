@@ -27,7 +27,7 @@ export const pipelining = gradedTest('lab2ab', 'pipelining', {
   title:
     'A leader limits the size and number of appends. It resends lost entries, but does not resend acknowledged entries',
   points: 1,
-  settings: [BATCH_BYTES, WINDOW, PADDING],
+  settings: [BATCH_BYTES, WINDOW],
   references: thesis('section 10.2.2'),
   docsAnchor: 'pipelining',
   cases: () => [

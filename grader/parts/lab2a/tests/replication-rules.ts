@@ -5,6 +5,7 @@
  */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/parts/scenarios/draws';
+import { largeRunsCase } from '#grader/parts/scenarios/raft/drawn-padding';
 import { returningLeadersCase } from '#grader/parts/scenarios/raft/returning-leaders';
 import { APPEND_BYTES, CLUSTER_INPUTS, HEARTBEAT_INTERVAL, INFLIGHT_APPENDS } from '#grader/parts/scenarios/settings';
 import { paper } from '#grader/parts/scenarios/references';
@@ -19,11 +20,12 @@ import { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Entry, EntryType, type Message, MessageType } from '#kit/wire/raft';
 import { quantity } from '#kit/quantity';
 import { ELECTION_TICKS, type ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
+import { MANY, padding } from '#harness/scenario/padding';
 
 import { ID_OFFSET, LOG_SETTINGS, NO_ENTRY, drawnEntry, logOrigin } from './log-settings';
 import { changeMembers, proposeEntry, startDrawnGroup } from './drawn-group';
-import { mostUpToDate, randomLogs, storageOf } from './random-logs';
-import { copyEntries, printEntries, printEntry, printPosition } from './read-log';
+import { largeLogs, mostUpToDate, randomLogs, storageOf } from './random-logs';
+import { areSameEntries, copyEntries, isSameEntry, printEntries, printEntry, printPosition } from './read-log';
 import { ReplicationChecks } from './replication-checks';
 import { keepsStaleEntriesUncommitted } from './replication-commit';
 import { resumesWhileBusy } from './replication-losses';
@@ -55,6 +57,7 @@ export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
     testCase("A short append does not commit a follower's entries of an old leader", keepsStaleEntriesUncommitted, {
       onlyWith: CLUSTER_INPUTS,
     }),
+    largeRunsCase('The rules hold for huge logs, conflicts, appends and lags', 10, largeInputs),
   ],
 });
 
@@ -85,6 +88,16 @@ async function clusterInputs(context: ScenarioContext): Promise<void> {
   const draws = new Draws(context, RULES, 2);
   const run = await ReplicationRun.startInCluster(context, draws);
   for (const _ of draws.steps('inputs', CLUSTER_STEPS, STRIDE)) run.stepInCluster();
+}
+
+/** As `clusterInputs`, with long logs. Now and then, many proposals or ticks pass whose messages are lost. */
+async function largeInputs(context: ScenarioContext, draws: Draws): Promise<void> {
+  const logs = largeLogs(context, draws, draws.between(3, 5));
+  const run = await ReplicationRun.startWith(context, draws, logs, draws.oneOf([300, 2 ** 20, 2 ** 20]));
+  for (const _ of draws.steps('inputs', CLUSTER_STEPS, STRIDE)) {
+    if (draws.oneIn(30)) run.loseMany();
+    else run.stepInCluster();
+  }
 }
 
 /** lab3a does this when a node becomes leader. It must not hold back ordinary proposals. */
@@ -129,15 +142,25 @@ class ReplicationRun extends ReplicationChecks {
   static async startInCluster(context: ScenarioContext, draws: Draws): Promise<ReplicationRun> {
     const isCompacted = draws.oneIn(2);
     const logs = randomLogs(context, draws.between(3, 4)).map((log) => (isCompacted ? [] : log));
+    return ReplicationRun.startWith(context, draws, logs, context.setting(BATCH_BYTES));
+  }
+
+  static async startWith(
+    context: ScenarioContext,
+    draws: Draws,
+    logs: readonly Entry[][],
+    maxAppendBytes: number,
+  ): Promise<ReplicationRun> {
+    const lastTerm = Math.max(...logs.map((log) => log.at(-1)?.term ?? 0));
     const ids = logs.map((_, i) => context.setting(ID_OFFSET) + i + 1);
     const leader = ids[mostUpToDate(logs) - 1]!;
     const storages = ids.map((id, i) => {
-      const storage = storageOf(copyEntries(logs[i]!), logOrigin(context));
+      const storage = storageOf(copyEntries(logs[i]!), logOrigin(context), lastTerm);
       const missing = id === leader ? 0 : draws.oneOf([0, leader, id]);
       storage.setMembers(ids.filter((member) => member !== missing));
       return storage;
     });
-    const options = { members: [], maxAppendBytes: context.setting(BATCH_BYTES) };
+    const options = { members: [], maxAppendBytes };
     const group = await startDrawnGroup(context, [...storages, new MemoryRaftStorage()], options);
     return ReplicationRun.elect(draws, group, logs);
   }
@@ -178,6 +201,21 @@ class ReplicationRun extends ReplicationChecks {
     else this.tick();
     if (leader.commit > committed && leader.termAt(committed) === leader.term && draws.oneIn(2)) this.changeMember();
     for (const { id, commit } of before) if (group.status(id).commit > commit && draws.oneIn(2)) this.compact(id);
+  }
+
+  /** The ticks are whole heartbeat intervals, so the model need not count them. */
+  loseMany(): void {
+    const { group, leader } = this;
+    const count = padding(group.context, 'lost inputs', MANY);
+    const proposes = !this.draws.oneIn(3);
+    const what = `${quantity(count, proposes ? 'proposal' : 'heartbeat interval')}, whose messages are lost`;
+    this.inputs.push(what);
+    group.repeatUnheard(leader.id, what, proposes ? count : count * group.heartbeatTicks, (node) => {
+      if (!proposes) return node.tick();
+      leader.log.push(makeEntry(leader.term, leader.lastIndex + 1, Uint8Array.of(1)));
+      node.propose(Uint8Array.of(1));
+    });
+    this.expectLeader([]);
   }
 
   /** The hosts are often behind, so a step lets only one of them apply entries. */
@@ -238,7 +276,8 @@ class ReplicationRun extends ReplicationChecks {
   /** A node's commit index and entries, including those that it has discarded during the run. */
   private wholeLog(id: number): { committed: number; entries: readonly Entry[] } {
     const { committed, entries, snapshotIndex } = this.group.driver(id).node.inspect().log;
-    return { committed, entries: [...this.leader.log.filter(({ index }) => index <= snapshotIndex), ...entries] };
+    const { log, origin } = this.leader;
+    return { committed, entries: log.slice(0, Math.max(0, snapshotIndex - origin.index)).concat(entries) };
   }
 
   private propose(): void {
@@ -433,8 +472,15 @@ class ReplicationRun extends ReplicationChecks {
       `${index}@${logTerm}`,
     );
     const expected = log.slice(index - origin.index, index - origin.index + entries.length);
-    this.checkSame(entries, expected, 'appends', printEntries, (text) => `an append with the leader's entries ${text}`);
-    const bytesMax = this.group.context.setting(BATCH_BYTES);
+    if (!areSameEntries(entries, expected))
+      this.checkSame(
+        entries,
+        expected,
+        'appends',
+        printEntries,
+        (text) => `an append with the leader's entries ${text}`,
+      );
+    const bytesMax = this.group.driver(this.leader.id).node.inspect().config.maxAppendBytes;
     const bytes = entries.reduce((sum, { data }) => sum + data.length, 0);
     const fits = entries.length <= 1 || bytes <= bytesMax;
     this.check(
@@ -455,11 +501,11 @@ class ReplicationRun extends ReplicationChecks {
     const follower = this.followers.get(message.to)!;
     const found = sent.filter(({ to }) => to === message.from).map(summarizeResponse);
     const expected = follower.respond(message, found[0]?.index);
-    const who = `node ${message.to}, whose log was ${follower.before},`;
+    const who = (): string => `node ${message.to}, whose log was ${follower.before},`;
     this.check(
       found.length > 0 && found.every((response) => equalValues(response, expected)),
       'appends',
-      () => `${who} to answer: ${describeResponse(expected)}`,
+      () => `${who()} to answer: ${describeResponse(expected)}`,
       found.map(describeResponse).join(', ') || 'nothing',
     );
     const { commit, lastIndex } = this.group.status(message.to);
@@ -467,18 +513,18 @@ class ReplicationRun extends ReplicationChecks {
     this.check(
       lastIndex === follower.lastIndex && commit === follower.commit,
       'appends',
-      () => `${who} to have last index ${follower.lastIndex} and commit index ${follower.commit}`,
+      () => `${who()} to have last index ${follower.lastIndex} and commit index ${follower.commit}`,
       `last index ${lastIndex} and commit index ${commit}`,
     );
     const { entries } = this.wholeLog(message.to);
-    const at = follower.entries.findIndex((entry, i) => !equalValues(entry, entries[i]));
+    const at = follower.entries.findIndex((entry, i) => !isSameEntry(entry, entries[i]));
     if (at >= 0)
       this.checkSame(
         entries[at]!,
         follower.entries[at]!,
         'log matching',
         printEntry,
-        (text) => `${who} to have ${text}`,
+        (text) => `${who()} to have ${text}`,
       );
   }
 

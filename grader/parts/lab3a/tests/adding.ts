@@ -21,7 +21,7 @@ export const adding = gradedTest('lab3a', 'add-member', {
     'A new member counts for majorities only after the change is applied. It starts as active, with no ' +
     'acknowledged entries',
   points: 2,
-  settings: [...GROUP_SETTINGS, ID_OFFSET, CLUSTER_INPUTS, PADDING],
+  settings: [...GROUP_SETTINGS, ID_OFFSET, CLUSTER_INPUTS],
   references: paper('section 6'),
   docsAnchor: 'applying-a-change',
   cases: () => [

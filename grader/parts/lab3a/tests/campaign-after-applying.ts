@@ -14,9 +14,12 @@ import { ascending } from '#kit/raft/conf-state';
 import { makeEntry } from '#kit/raft/message';
 import { ConfChange, type Entry, EntryType, MessageType } from '#kit/wire/raft';
 import { addNode, foundersStorage, logStart } from '#grader/parts/scenarios/raft/changes';
+import { largeRunsCase } from '#grader/parts/scenarios/raft/drawn-padding';
 
 import { needsRemainingMembers } from './candidate-removes';
 import { countsVotesInAnyOrder } from './drawn-election';
+import { inputsOfFollower } from './drawn-follower';
+import { inputsOfLeader } from './drawn-leader';
 import { findsChangeInHugeLog, followsHugeBacklog } from './huge-logs';
 import { waitsForLong } from './long-failures';
 import { MemberNode } from './member-node';
@@ -30,7 +33,7 @@ export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applyin
     'A node applies all committed changes before it starts an election. It then uses the new list of members to ' +
     'ask for votes',
   points: 2,
-  settings: [...OFFSETS, ...APPEND_LIMITS, PADDING, CLUSTER_INPUTS],
+  settings: [...OFFSETS, ...APPEND_LIMITS, CLUSTER_INPUTS],
   references: thesis('section 4.1'),
   docsAnchor: 'elections-after-a-change',
   recordsName: true,
@@ -60,6 +63,8 @@ export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applyin
     testCase('mayCampaign follows a huge backlog as it grows and is applied', followsHugeBacklog, {
       onlyWith: PADDING,
     }),
+    largeRunsCase('After any inputs, a node has the right members and campaigns only if it may', 12, inputsOfFollower),
+    largeRunsCase('After any inputs, a leader follows the rules of changes and transfers', 20, inputsOfLeader),
   ],
 });
 

@@ -24,7 +24,7 @@ export const commitByRemoval = gradedTest('lab3a', 'commit-through-removal', {
     'After a removal, the leader immediately commits the entries that are stored on a majority of the remaining ' +
     'members',
   points: 2,
-  settings: [...OFFSETS, CLUSTER_INPUTS, PADDING],
+  settings: [...OFFSETS, CLUSTER_INPUTS],
   references: paper('sections 5.3 and 6'),
   docsAnchor: 'applying-a-change',
   recordsName: true,

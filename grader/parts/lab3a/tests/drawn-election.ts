@@ -5,6 +5,7 @@
  */
 import { type Draws, drawnRuns } from '#grader/parts/scenarios/draws';
 import { addNode, removeNode } from '#grader/parts/scenarios/raft/changes';
+import { amongFillers, drawPadding } from '#grader/parts/scenarios/raft/drawn-padding';
 import { changeEntry } from '#grader/parts/scenarios/raft/drawn-storage';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -27,7 +28,7 @@ async function drawnElection(context: ScenarioContext, draws: Draws): Promise<vo
   const founders = Array.from({ length: draws.oneOf(SIZES) }, (_, i) => i + 1);
   const change = draws.oneIn(4) ? addNode(founders.length + 1) : removeNode(draws.oneOf(founders));
   const election = new ChangingElection(await MemberNode.found(context, founders), founders, change);
-  election.campaign();
+  election.campaign(() => drawPadding(context, draws, 'entries of an append', 2));
   for (const event of draws.shuffled([...founders.slice(1), 'change' as const])) {
     if (event === 'change') election.applyChange();
     else election.receiveResponse(event, draws.oneIn(2));
@@ -37,7 +38,7 @@ async function drawnElection(context: ScenarioContext, draws: Draws): Promise<vo
 
 class ChangingElection {
   private members: readonly number[];
-  private readonly entry: Entry;
+  private entry: Entry;
   /** Whether each node that has responded has granted its vote. */
   private readonly votes = new Map([[1, true]]);
   /** What has happened, for failure messages. */
@@ -53,9 +54,11 @@ class ChangingElection {
   }
 
   /** Node 1 receives the change, and starts an election before it knows that the change is committed. */
-  campaign(): void {
+  campaign(drawCount: () => number): void {
     const { node, entry } = this;
-    node.receive(entry.term, [entry], entry.index - 1);
+    const { entries, index } = amongFillers(entry, drawCount);
+    this.entry = { ...entry, index };
+    node.receive(entry.term, entries, entry.index - 1);
     node.settle();
     node.becomeCandidate();
     node.settle();
@@ -78,7 +81,7 @@ class ChangingElection {
     const { changeType, nodeId } = this.change;
     const adds = changeType === ConfChangeType.AddNode;
     this.node.node.learnCommitted(this.entry);
-    this.node.settle();
+    this.node.applyBacklog();
     this.members = adds ? [...this.founders, nodeId] : this.founders.filter((id) => id !== nodeId);
     this.events.push(`node 1 applies the ${adds ? 'addition' : 'removal'} of node ${nodeId}`);
     this.expectRole({ mustCount: false });

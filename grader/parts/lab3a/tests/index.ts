@@ -1,4 +1,5 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { withPadding } from '#grader/parts/scenarios/raft/long-queue';
 
 import { adding } from './adding';
 import { campaignAfterApplying } from './campaign-after-applying';
@@ -18,7 +19,7 @@ import { transferring } from './transferring';
 
 export const earlyChecks: readonly GradedTest[] = [guardElections];
 
-export const tests: readonly GradedTest[] = [
+export const tests: readonly GradedTest[] = withPadding([
   // Membership changes.
   proposing,
   oneAtATime,
@@ -38,4 +39,4 @@ export const tests: readonly GradedTest[] = [
   campaignAfterApplying,
   // Membership changes and transfers together, under faults.
   simulatedMembership,
-];
+]);

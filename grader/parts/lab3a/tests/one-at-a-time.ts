@@ -24,7 +24,7 @@ export const oneAtATime = gradedTest('lab3a', 'one-change-at-a-time', {
     'Every leader, even a new leader, refuses a change until the previous change is applied. Ordinary proposals are ' +
     'still accepted',
   points: 3,
-  settings: [...GROUP_SETTINGS, PADDING, CLUSTER_INPUTS],
+  settings: [...GROUP_SETTINGS, CLUSTER_INPUTS],
   references: thesis('section 4.1'),
   docsAnchor: 'one-change-at-a-time',
   cases: () => [

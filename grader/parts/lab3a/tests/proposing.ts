@@ -30,7 +30,7 @@ export const proposing = gradedTest('lab3a', 'propose-change', {
     "Only a leader appends a membership change, and the entry holds the host's data. A change without effect is " +
     'refused',
   points: 2,
-  settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS, PADDING, CLUSTER_INPUTS],
+  settings: [...GROUP_SETTINGS, ID_OFFSET, CONGRUENT_NUMBERS, CLUSTER_INPUTS],
   references: thesis('section 4.1'),
   docsAnchor: 'proposing-a-change',
   cases: () => [

@@ -32,7 +32,7 @@ function requestIn(group: MemberGroup, envelope: Envelope): Message {
 export const removedMembers = gradedTest('lab3a', 'removed-member-campaigns', {
   title: 'While a node has a leader, the node ignores vote requests from removed members, but not from current members',
   points: 2,
-  settings: [...GROUP_SETTINGS, ID_OFFSET, { ...ALL_FIELDS, values: [true, false] }, PADDING],
+  settings: [...GROUP_SETTINGS, ID_OFFSET, { ...ALL_FIELDS, values: [true, false] }],
   references: thesis('section 4.2.3'),
   docsAnchor: 'removed-members',
   cases: () => [

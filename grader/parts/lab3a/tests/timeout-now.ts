@@ -25,7 +25,7 @@ export const timeoutNow = gradedTest('lab3a', 'timeout-now', {
     'A follower starts an election at once on MsgTimeoutNow, unless the message is stale. Leaders and non-members ' +
     'ignore the message',
   points: 2,
-  settings: [...GROUP_SETTINGS, CLUSTER_INPUTS, PADDING],
+  settings: [...GROUP_SETTINGS, CLUSTER_INPUTS],
   references: thesis('section 3.10'),
   docsAnchor: 'timeout-now',
   cases: () => [

@@ -23,7 +23,7 @@ const PROPERTY = 'leader transfer';
 export const transferring = gradedTest('lab3a', 'transfer-leader', {
   title: 'In a transfer, the target first gets all missing entries, and then becomes the leader at once',
   points: 2,
-  settings: [...GROUP_SETTINGS, ID_OFFSET, PADDING, CLUSTER_INPUTS],
+  settings: [...GROUP_SETTINGS, ID_OFFSET, CLUSTER_INPUTS],
   references: thesis('section 3.10'),
   docsAnchor: 'transferring-the-leadership',
   cases: () => [

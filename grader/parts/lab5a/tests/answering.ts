@@ -5,7 +5,7 @@ import { thesis } from '#grader/parts/scenarios/references';
 import { forgetsVote } from '#harness/checkers/raft/harm';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, padding } from '#harness/scenario/padding';
+import { padding } from '#harness/scenario/padding';
 import { equalBytes, printBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import { contextOf } from '#kit/raft/context';
@@ -43,7 +43,6 @@ export const answering = gradedTest('lab5a', 'answer-pre-votes', {
     'A node agrees to an election in a later term of a node whose log is up to date; ' +
     'the answer changes nothing and promises nothing',
   points: 8,
-  settings: [PADDING],
   references: thesis('section 9.6'),
   docsAnchor: 'answering',
   async run(context) {
@@ -120,7 +119,7 @@ async function severalAgreements(context: ScenarioContext): Promise<void> {
     storage: () => storageWith(LOG, { term: TERM, vote: 2 }),
   });
   const questions = padding(context, 'earlier questions');
-  group.repeat(1, `node 3 asks ${quantity(questions, 'time')} for term ${TERM + 1}`, questions, (node, round) =>
+  group.repeatUnheard(1, `node 3 asks ${quantity(questions, 'time')} for term ${TERM + 1}`, questions, (node, round) =>
     node.step(preVote({ from: 3, to: 1, term: TERM + 1 }, { index: 3, logTerm: 4 }, contextOf(round))),
   );
   // A node that was away for long can be many terms and entries behind.

@@ -5,7 +5,6 @@ import { thesis } from '#grader/parts/scenarios/references';
 import { forgetsVote } from '#harness/checkers/raft/harm';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
 import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
@@ -19,7 +18,6 @@ export const asking = gradedTest('lab5a', 'ask-first', {
     'A node asks before it campaigns: an election starts only when a majority agrees, and questions change ' +
     'neither term nor vote',
   points: 8,
-  settings: [PADDING],
   references: thesis('section 9.6'),
   docsAnchor: 'asking',
   async run(context) {

@@ -5,7 +5,6 @@ import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
 import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
@@ -17,7 +16,6 @@ const PROPERTY = 'rounds of pre-votes';
 export const counting = gradedTest('lab5a', 'count-answers', {
   title: 'Only a yes of the latest round counts, once per member, and no answer after the node has heard from a leader',
   points: 8,
-  settings: [PADDING],
   references: thesis('section 9.6'),
   docsAnchor: 'counting-answers',
   async run(context) {

@@ -7,6 +7,7 @@
 import { awkwardKeys } from '#grader/parts/scenarios/awkward-data';
 import { type Draws, drawnRuns } from '#grader/parts/scenarios/draws';
 import { addNode, removeNode } from '#grader/parts/scenarios/raft/changes';
+import { amongFillers, drawPadding } from '#grader/parts/scenarios/raft/drawn-padding';
 import { changeEntry, commitBeforeChange, drawStorage } from '#grader/parts/scenarios/raft/drawn-storage';
 import {
   type Envelope,
@@ -48,7 +49,7 @@ export function checkDrawnInputs(context: ScenarioContext, subject: Subject): Pr
       members,
       preVote: asks ? 'asks' : 'answers',
     } as const;
-    const node = await NodeAmongFakes.of(context, config, drawStorage(draws, members));
+    const node = await NodeAmongFakes.of(context, config, drawStorage(context, draws, members));
     const run = new DrawnInputs(node, draws, subject);
     for (const _ of draws.steps('inputs', STEPS)) {
       if (draws.oneIn(2 * STEPS)) await run.restart();
@@ -95,6 +96,7 @@ class DrawnInputs {
       () => (draws.oneIn(2) ? this.learnCommitted() : this.apply()),
       answer,
     ];
+    if (drawPadding(node.context, draws, 'long phases', 30) > 0) this.waitForLong();
     const { term } = node.state;
     draws.oneOf([...common, ...ofSubject])();
     if (node.state.leader !== 0) this.leaders.set(node.state.term, node.state.leader);
@@ -111,6 +113,23 @@ class DrawnInputs {
 
   private ticks(count = this.draws.between(1, this.node.state.config.electionTicks)): void {
     for (let left = count; left > 0; left--) this.checker.tick();
+  }
+
+  /** The node stays in its role for a long time, or asks in vain again and again. A leader also gets proposals. */
+  private waitForLong(): void {
+    const { node, draws } = this;
+    const { role, term, leader, members } = node.state;
+    this.checker.endRound();
+    if (role === 'leader') {
+      node.leadForLong(draws, 1);
+      if (node.state.transferTarget === 0) node.proposeMany(draws, 2);
+    } else if (leader !== 0 && draws.oneIn(2)) {
+      node.followForLong(draws, { from: leader, to: node.id, term });
+    } else if (members.length > 1) {
+      node.timeOutOften(draws);
+      // The checker must see the round that is open afterwards.
+      this.ticks(node.state.electionTimeout);
+    }
   }
 
   /** Delivers a snapshot, a heartbeat or an append. Each may commit entries, and the append may have a change. */
@@ -130,10 +149,12 @@ class DrawnInputs {
     else if (draws.oneIn(2)) node.receive(heartbeat(envelope, commit), this.property);
     else {
       const added = draws.oneIn(2) ? this.unused.pop() : undefined;
-      const entries =
+      const [entry] =
         added === undefined
           ? entriesOf(draws.oneOf([[], [envelope.term]]), last.index + 1)
           : [changeEntry(envelope.term, last.index + 1, addNode(added))];
+      const drawCount = (): number => drawPadding(node.context, draws, 'entries of an append', 4);
+      const entries = entry === undefined ? [] : amongFillers(entry, drawCount).entries;
       const commitMin = added === undefined ? 0 : commitBeforeChange(node.state.log);
       node.receive(appendMessage(envelope, { ...last, entries, commit: Math.max(commit, commitMin) }), this.property);
     }
@@ -249,7 +270,8 @@ class DrawnInputs {
       concatBytes(TRANSFER_CONTEXT, bytesOf('2')),
       ...awkwardKeys(),
     ]);
-    const later = { from, to: node.id, term: term + draws.oneOf([1, 1, 2, 95]) };
+    const gap = draws.oneOf([1, 1, 2, 95]) + drawPadding(node.context, draws, 'terms in between', 6);
+    const later = { from, to: node.id, term: term + gap };
     if (isProtected) {
       const plain = voteRequest(later, this.checker.lastEntry());
       return this.checker.expectIgnored(
@@ -268,7 +290,8 @@ class DrawnInputs {
   private requestPreVote(envelope: Envelope, context: Uint8Array): void {
     const { draws } = this;
     const own = this.checker.lastEntry();
-    const index = own.index + draws.oneOf([-1, 0, 0, 9]);
+    const distance = 1 + drawPadding(this.node.context, draws, 'entries between two logs', 3);
+    const index = own.index + distance * draws.oneOf([-1, 0, 0, 9]);
     const log = possibleEnd({ index, logTerm: own.logTerm + draws.oneOf([-1, 0, 0, 1]) }, envelope.term);
     this.checker.expectAnswer(envelope, log, context);
   }

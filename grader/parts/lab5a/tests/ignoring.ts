@@ -4,7 +4,7 @@ import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, padding } from '#harness/scenario/padding';
+import { padding } from '#harness/scenario/padding';
 import { quantity } from '#kit/quantity';
 import { messageName } from '#kit/raft/message';
 import type { Message } from '#kit/wire/raft';
@@ -19,7 +19,6 @@ export const ignoring = gradedTest('lab5a', 'ignore-requests', {
     'A leader, and a node that hears from one, ignore vote requests and pre-votes; ' +
     'a node without a leader answers them',
   points: 8,
-  settings: [PADDING],
   references: thesis('section 4.2.3'),
   docsAnchor: 'ignored-requests',
   async run(context) {
@@ -83,7 +82,7 @@ async function askedForLong(context: ScenarioContext, to: number): Promise<void>
   const what = (count: number): string =>
     `Node ${to}, a ${role}, has heard from node ${signOfLife.from} for ${quantity(count, 'tick')}, and got a ` +
     'request of node 3 after each';
-  group.repeat(to, `${quantity(ticks, 'tick')}, each with a request of node 3`, ticks, (node, i) => {
+  group.repeatUnheard(to, `${quantity(ticks, 'tick')}, each with a request of node 3`, ticks, (node, i) => {
     node.tick();
     node.step(signOfLife);
     node.takeMessages();

@@ -3,7 +3,6 @@ import { storageWith } from '#grader/parts/scenarios/raft/fake-messages';
 import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 
 import { PreVoteGroup } from './pre-vote-group';
@@ -17,7 +16,6 @@ export const otherTerms = gradedTest('lab5a', 'nodes-in-other-terms', {
     'Nodes in different terms elect a leader, also if the nodes in later terms have shorter logs; ' +
     'a leader in an earlier term steps down',
   points: 8,
-  settings: [PADDING],
   references: thesis('section 9.6'),
   docsAnchor: 'nodes-in-other-terms',
   async run(context) {

@@ -1,4 +1,3 @@
-import type { RaftNode } from '#cluster/raft-node';
 import { addNode } from '#grader/parts/scenarios/raft/changes';
 import {
   ELECTION_TICKS,
@@ -65,18 +64,6 @@ export class PreVoteGroup extends ScriptedGroup {
     return this.takeInFlight().toSorted((left, right) => left.to - right.to);
   }
 
-  /** Gives a node many inputs, which a report shows as one call. The messages that it sends meanwhile are lost. */
-  repeat(id: number, what: string, times: number, input: (node: RaftNode, i: number) => void): void {
-    if (times === 0) return;
-    this.call(id, what, (node) => {
-      for (let i = 0; i < times; i++) {
-        input(node, i);
-        node.takeMessages();
-        this.context.simulation.reportProgress();
-      }
-    });
-  }
-
   /**
    * Lets the run's padding pass as ticks of a node that is cut off.
    * @param late answers to an earlier round, which arrive again after each tick
@@ -85,7 +72,7 @@ export class PreVoteGroup extends ScriptedGroup {
   tickForLong(id: number, late: readonly Message[] = []): number {
     const ticks = padding(this.context, 'silent ticks');
     const what = `${quantity(ticks, 'tick')}, whose messages are lost${late.length > 0 ? ', with late answers' : ''}`;
-    this.repeat(id, what, ticks, (node) => {
+    this.repeatUnheard(id, what, ticks, (node) => {
       node.tick();
       for (const answer of late) node.step(answer);
     });

@@ -4,14 +4,17 @@
  */
 import { printDistinctly } from '#grader/parts/scenarios/awkward-data';
 import { type Draws, drawnRuns } from '#grader/parts/scenarios/draws';
-import { type NodeAmongFakes, describeContext } from '#grader/parts/scenarios/raft/node-among-fakes';
+import { drawPadding } from '#grader/parts/scenarios/raft/drawn-padding';
+import { type NodeAmongFakes, describeContext, listFirst } from '#grader/parts/scenarios/raft/node-among-fakes';
 import { compareValues } from '#harness/checkers/compare';
 import { equalValues } from '#harness/checkers/difference';
-import { check, checkData } from '#harness/scenario/check';
+import { check, checkData, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { MANY } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import { purpose } from '#harness/simulation/choices/choices';
-import { compareBytes, equalBytes } from '#kit/bytes';
+import { bytesOf, compareBytes, equalBytes } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 import { makeMessage } from '#kit/raft/message';
 import type { ReadState } from '#kit/raft/reads';
 import { MessageType } from '#kit/wire/raft';
@@ -48,6 +51,7 @@ export function checkDrawnReads(
     for (const _ of draws.steps('inputs of follower', STEPS)) {
       if (draws.oneIn(20)) follower.forgetLeader();
       else draws.oneOf(inputs)();
+      reads.askMany(drawPadding(context, draws, 'other reads', 60));
     }
   });
 }
@@ -56,6 +60,7 @@ class FollowerReads {
   /** The contexts of the reads that have no index yet. */
   private readonly asked: Uint8Array[] = [];
   private confirmed: ReadState[] = [];
+  private otherReads = 0;
   /** The latest result of `takeReadable`. */
   private taken: readonly Uint8Array[] = [];
 
@@ -100,7 +105,7 @@ class FollowerReads {
     const [context] = asked.splice(draws.below(asked.length), 1) as [Uint8Array];
     const index = draws.oneIn(10)
       ? node.status(node.id).lastIndex + 1
-      : Math.max(1, log.applied + draws.between(-2, 4));
+      : Math.max(1, log.applied + draws.between(-2, 4) + drawPadding(node.context, draws, 'missing entries', 5));
     const commit = log.committed;
     node.receive(
       makeMessage(MessageType.MsgReadIndexResp, node.id, { from: leader, term, index, context }),
@@ -116,6 +121,30 @@ class FollowerReads {
     this.confirmed.push({ index, context });
   }
 
+  /** Starts many reads, whose indexes are in no order: each is applied, committed, or far beyond the log. */
+  askMany(count: number): void {
+    const { node } = this;
+    const { leader, term, log } = node.state;
+    if (count === 0 || leader === 0 || this.confirmed.length >= MANY) return;
+    const { lastIndex } = node.status(node.id);
+    const indexes = [log.applied, log.committed, lastIndex + count].map((index) => Math.max(1, index));
+    const drawn = [this.draws.oneOf(indexes), this.draws.oneOf(indexes)];
+    const reads = Array.from({ length: count }, (_, i) => ({
+      index: drawn[i % 2]!,
+      context: bytesOf(`other read ${++this.otherReads}`),
+    }));
+    node.flush();
+    node.repeat(node.id, `readIndex for ${quantity(count, 'other read')}`, count, (raft, i) => {
+      raft.readIndex(reads[i]!.context);
+      const lead = `Node ${node.id}, a follower of node ${leader}, wants to read. Expected as the number of messages:`;
+      checkEqual(raft.takeMessages().length, 1, this.property, lead);
+    });
+    node.repeat(node.id, `node ${leader} sends their indexes`, count, (raft, i) =>
+      raft.step(makeMessage(MessageType.MsgReadIndexResp, node.id, { from: leader, term, ...reads[i] })),
+    );
+    this.confirmed.push(...reads);
+  }
+
   take(): void {
     const { node, confirmed } = this;
     const { applied } = node.state.log;
@@ -124,18 +153,18 @@ class FollowerReads {
     let contexts: readonly Uint8Array[] = [];
     node.handle('takeReadable', this.property, (raft) => (contexts = raft.takeReadable()));
     const readable = confirmed.filter(isReadable).map(({ context }) => context);
-    const print = (all: typeof contexts): string => all.map(printDistinctly).join(', ') || 'none';
-    const known = confirmed.map(({ index, context }) => `${printDistinctly(context)} at ${index}`).join(', ') || 'none';
-    const what =
+    const print = (all: typeof contexts): string => listFirst(all.map(printDistinctly), ', ') || 'none';
+    const known = (): string[] => confirmed.map(({ index, context }) => `${printDistinctly(context)} at ${index}`);
+    const what = (): string =>
       `Node ${node.id} has ${isInstalling ? 'not yet installed its snapshot of' : 'applied'} entry ${applied}. ` +
-      `Its reads with an index, in the order of their arrival: ${known}`;
+      `Its reads with an index, in the order of their arrival: ${listFirst(known(), ', ') || 'none'}`;
     // A node that returns an old read again has not answered the new read that reuses its context.
     const isEarly = ({ index, context }: ReadState): boolean =>
       index > applied && includesBytes(contexts, context) && !includesBytes(this.taken, context);
     check(
       equalValues(contexts.toSorted(compareBytes), readable.toSorted(compareBytes)),
       this.property,
-      () => `${what}. Expected from takeReadable: ${print(readable)}; found: ${print(contexts)}.`,
+      () => `${what()}. Expected from takeReadable: ${print(readable)}; found: ${print(contexts)}.`,
       () => ({ comparison: compareValues(print(readable), print(contexts)), unsafe: confirmed.some(isEarly) }),
     );
     this.taken = contexts;

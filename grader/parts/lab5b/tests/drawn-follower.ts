@@ -1,6 +1,7 @@
 /** A follower of a random group, and the random inputs that the tests of its reads and of its promises share. */
 import type { Draws } from '#grader/parts/scenarios/draws';
 import { addNode, removeNode } from '#grader/parts/scenarios/raft/changes';
+import { drawPadding, fillerEntries } from '#grader/parts/scenarios/raft/drawn-padding';
 import { changeEntry, commitBeforeChange, drawStorage } from '#grader/parts/scenarios/raft/drawn-storage';
 import {
   type Envelope,
@@ -51,7 +52,7 @@ export class DrawnFollower {
     // With leases, `changesMembers` would need part 5a. The test itself then keeps a non-member from campaigning.
     const changesMembers = settings.lease === null;
     const config = { ...READ_CONFIG, ...settings, heartbeatTicks: 1, changesMembers, id: group[0]!, members };
-    const storage = isNew ? storageWith([], { term: 2 }) : drawStorage(draws, group);
+    const storage = isNew ? storageWith([], { term: 2 }) : drawStorage(context, draws, group);
     return new DrawnFollower(await NodeAmongFakes.of(context, config, storage), group, draws, property);
   }
 
@@ -94,6 +95,8 @@ export class DrawnFollower {
     if (node.state.members.length === 0) return;
     const [envelope, last] = [this.fromLeader(), node.driver(node.id).node.lastEntry()];
     const entries = entriesOf(repeated(envelope.term, draws.between(1, 5)), last.index + 1);
+    const count = drawPadding(node.context, draws, 'entries of an append', 6);
+    entries.push(...fillerEntries(envelope.term, last.index + entries.length + 1, count));
     const added = draws.oneIn(3) ? this.unused.pop() : undefined;
     if (added !== undefined) entries.push(changeEntry(envelope.term, last.index + entries.length + 1, addNode(added)));
     const commit = added === undefined ? 0 : commitBeforeChange(node.state.log);
@@ -141,7 +144,9 @@ export class DrawnFollower {
     const { node, draws, property } = this;
     const { role, term, log } = node.state;
     const envelope = this.fromLeader();
-    const commit = Math.min(node.status(node.id).lastIndex, log.committed + draws.below(3));
+    if (drawPadding(node.context, draws, 'long phases', 30) > 0) node.followForLong(draws, envelope);
+    const newlyCommitted = draws.below(3) + drawPadding(node.context, draws, 'committed entries', 3);
+    const commit = Math.min(node.status(node.id).lastIndex, log.committed + newlyCommitted);
     const message = {
       ...heartbeat(envelope, commit),
       context: draws.oneIn(3) ? undefined : contextOf(draws.between(1, 12)),

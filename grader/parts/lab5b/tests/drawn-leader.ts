@@ -8,6 +8,7 @@ import type { RaftNode } from '#cluster/raft-node';
 import { printDistinctly } from '#grader/parts/scenarios/awkward-data';
 import { type Draws, drawnRuns } from '#grader/parts/scenarios/draws';
 import { addNode, removeNode } from '#grader/parts/scenarios/raft/changes';
+import { drawPadding } from '#grader/parts/scenarios/raft/drawn-padding';
 import { drawStorage } from '#grader/parts/scenarios/raft/drawn-storage';
 import { appendResponse, heartbeatResponse, vote } from '#grader/parts/scenarios/raft/fake-messages';
 import {
@@ -16,7 +17,9 @@ import {
   STRANGER,
   describeContext,
   describeRead,
+  listFirst,
   readId,
+  startRead,
 } from '#grader/parts/scenarios/raft/node-among-fakes';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
@@ -29,6 +32,8 @@ import { describeConfChange, makeMessage } from '#kit/raft/message';
 import type { ReadRequest } from '#kit/raft/reads';
 import { type Message, MessageType } from '#kit/wire/raft';
 import { tickCall } from '#grader/parts/scenarios/raft/scripted-group';
+import { MANY } from '#harness/scenario/padding';
+import { quantity } from '#kit/quantity';
 
 import { DrawnClock, readContexts } from './drawn-clock';
 import { READ_CONFIG } from './read-group';
@@ -63,7 +68,7 @@ export function checkDrawnLeader(
       preVote: hasLeases && changesMembers ? 'answers' : 'none',
     } as const;
     const leader = new DrawnLeader(
-      await NodeAmongFakes.of(context, config, drawStorage(draws, members)),
+      await NodeAmongFakes.of(context, config, drawStorage(context, draws, members)),
       draws,
       clock,
       property,
@@ -94,6 +99,7 @@ class DrawnLeader {
   /** The start time of the last completed round, from which the lease is measured. */
   private leaseBeganAt = -Infinity;
   private hasTransferred = false;
+  private otherReads = 0;
   /** The heartbeats of all rounds of this term. */
   private heartbeats: Message[] = [];
   /** The nodes that have never been members. */
@@ -135,6 +141,8 @@ class DrawnLeader {
     ];
     if (node.state.config.changesMembers) inputs.push(() => (draws.oneIn(6) ? this.transfer() : this.changeMembers()));
     if (this.unanswered().length === 0 && draws.oneIn(15)) this.leadLaterTerm();
+    if (drawPadding(node.context, draws, 'long phases', 60) > 0) this.waitForLong();
+    if (this.unanswered().length < MANY) this.readMany(drawPadding(node.context, draws, 'other reads', 40));
     draws.oneOf(inputs)();
     if (draws.oneIn(2)) node.flush();
   }
@@ -165,6 +173,38 @@ class DrawnLeader {
     this.waiting.push({ from, context, indexMin: node.state.log.committed });
     if (from === node.id) this.call(`readIndex ${printDistinctly(context)}`, (raft) => raft.readIndex(context));
     else this.receive(makeMessage(MessageType.MsgReadIndex, node.id, { from, term: node.state.term, context }));
+  }
+
+  /** Starts many reads of one or two members. The first is an event of its own, because it may begin a round. */
+  private readMany(count: number): void {
+    if (count === 0) return;
+    const { node, draws } = this;
+    const readers = [draws.oneOf(node.state.members), draws.oneOf([node.id, ...node.state.members])];
+    const reads = Array.from({ length: 1 + count }, (_, i) => this.newRead(readers[i % 2]!));
+    for (const batch of [reads.slice(0, 1), reads.slice(1)]) {
+      this.waiting.push(...batch);
+      this.call(`${quantity(batch.length, 'read')} of the nodes ${[...new Set(readers)].join(', ')}`, (raft) => {
+        for (const read of batch) startRead(raft, read);
+      });
+    }
+  }
+
+  private newRead(from: number): Read {
+    return { from, context: bytesOf(`other read ${++this.otherReads}`), indexMin: this.node.state.log.committed };
+  }
+
+  /** Many ticks pass, which change nothing. Or, if no read waits, all members answer many rounds. */
+  private waitForLong(): void {
+    const { node, draws } = this;
+    if (this.unanswered().length > 0 || node.state.config.lease !== null) return node.leadForLong(draws, 1);
+    const rounds = drawPadding(node.context, draws, 'rounds', 1);
+    node.flush();
+    node.repeat(node.id, `${quantity(rounds, 'round')}, with one read each`, rounds, (raft) => {
+      startRead(raft, this.newRead(node.peers[0] ?? node.id));
+      for (const { to: from, term, context } of raft.takeMessages())
+        if (from !== node.id) raft.stepExpedited({ ...heartbeatResponse({ from, to: node.id, term }), context });
+      raft.takeMessages();
+    });
   }
 
   /** Delivers a heartbeat response, usually to a recent heartbeat. Its sender may have been removed. */
@@ -219,6 +259,7 @@ class DrawnLeader {
     const { node } = this;
     if (node.state.transferTarget !== 0) return this.tick();
     node.propose(node.id, bytesOf('x'));
+    node.proposeMany(this.draws, 8);
     if (!this.draws.oneIn(3)) this.replicate();
   }
 
@@ -338,16 +379,17 @@ class DrawnLeader {
     given: readonly (Reader & { readonly index: number })[],
     situation: () => string,
   ): void {
-    const print = (reads: readonly Reader[]): string => reads.map(describeRead).sort().join('; ') || 'no read';
+    const print = (reads: readonly Reader[]): string => listFirst(reads.map(describeRead).sort(), '; ') || 'no read';
+    const indexes = new Map(given.map((read) => [readId(read), read.index]));
     check(
-      equalValues(due.map(readId).sort(), given.map(readId).sort()),
+      given.length === due.length && due.every((read) => indexes.has(readId(read))),
       this.property,
       () => `${situation()}. Expected an index now for: ${print(due)}. Found one for: ${print(given)}.`,
       () => ({ unsafe: given.length > due.length && given.some((read) => this.needsProof(read)) }),
     );
     const { committed } = this.node.state.log;
     for (const read of due) {
-      const { index } = given.find((other) => readId(other) === readId(read))!;
+      const index = indexes.get(readId(read))!;
       const range =
         read.indexMin === committed
           ? `the commit index ${committed}`

@@ -5,6 +5,7 @@
  */
 import type { RaftNode } from '#cluster/raft-node';
 import { type Draws, drawnRuns } from '#grader/parts/scenarios/draws';
+import { drawPadding } from '#grader/parts/scenarios/raft/drawn-padding';
 import { drawStorage } from '#grader/parts/scenarios/raft/drawn-storage';
 import {
   appendMessage,
@@ -19,7 +20,9 @@ import {
   NodeAmongFakes,
   describeContext,
   describeRead,
+  listFirst,
   readId,
+  startRead,
 } from '#grader/parts/scenarios/raft/node-among-fakes';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -29,6 +32,7 @@ import { bytesOf } from '#kit/bytes';
 import { makeMessage } from '#kit/raft/message';
 import { type Message, MessageType } from '#kit/wire/raft';
 import { tickCall } from '#grader/parts/scenarios/raft/scripted-group';
+import { quantity } from '#kit/quantity';
 
 import { DrawnClock } from './drawn-clock';
 import { READ_CONFIG } from './read-group';
@@ -48,7 +52,7 @@ export function checkDrawnNewLeader(
     const { electionTicks, lease } = new DrawnClock(draws);
     const settings = { electionTicks, heartbeatTicks: 1, lease: hasLeases ? lease : null };
     const config = { ...READ_CONFIG, ...settings, id: members[0]!, members };
-    const leader = new NewLeader(await NodeAmongFakes.of(context, config, drawStorage(draws, members)), draws);
+    const leader = new NewLeader(await NodeAmongFakes.of(context, config, drawStorage(context, draws, members)), draws);
     for (const term of draws.steps('terms', TERMS)) {
       leader.elect();
       for (const _ of draws.steps(`term ${term} of run`, STEPS)) leader.step();
@@ -84,6 +88,8 @@ class NewLeader {
   /** Gives the leader an input that does not commit an entry. */
   step(): void {
     const { node, draws } = this;
+    node.proposeMany(draws, 30);
+    node.leadForLong(draws, 30);
     draws.oneOf([
       () => this.read(),
       () => this.read(),
@@ -106,7 +112,7 @@ class NewLeader {
       PROPERTY,
       () =>
         `${this.describe()}. All members have answered all its heartbeats. Expected an index for every read, found ` +
-        `none for: ${[...waiting.values()].map(describeRead).join('; ')}.`,
+        `none for: ${listFirst([...waiting.values()].map(describeRead), '; ')}.`,
     );
   }
 
@@ -130,6 +136,16 @@ class NewLeader {
     if (from === node.id)
       this.call(`readIndex with ${describeContext({ context })}`, (raft) => raft.readIndex(context));
     else this.receive(makeMessage(MessageType.MsgReadIndex, node.id, { from, term: node.state.term, context }));
+
+    const others = Array.from({ length: drawPadding(node.context, this.draws, 'other reads', 20) }, () => ({
+      from,
+      context: bytesOf(`read ${++this.readCount}`),
+    }));
+    if (others.length === 0) return;
+    for (const other of others) this.waiting.set(readId(other), other);
+    this.call(`${quantity(others.length, 'other read')} of node ${from}`, (raft) => {
+      for (const other of others) startRead(raft, other);
+    });
   }
 
   /** Ticks the leader, and answers all its heartbeats. */

@@ -3,6 +3,7 @@
  * of a random group gets random inputs. The test checks which messages it ignores.
  */
 import { type Draws, drawnRuns } from '#grader/parts/scenarios/draws';
+import { drawPadding } from '#grader/parts/scenarios/raft/drawn-padding';
 import { vote, voteRequest } from '#grader/parts/scenarios/raft/fake-messages';
 import { type NodeAmongFakes, describeContext } from '#grader/parts/scenarios/raft/node-among-fakes';
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
@@ -104,9 +105,10 @@ function drawMessage(follower: DrawnFollower, draws: Draws): Message {
   const msgType = draws.oneOf(draws.oneIn(4) ? OTHER_MESSAGES : REQUESTS);
   const ofVotes = [undefined, undefined, undefined, TRANSFER_CONTEXT, TRANSFER_CONTEXT.slice(0, -1)];
   const context = msgType === MessageType.MsgRequestVote ? draws.oneOf(ofVotes) : contextOf(7);
-  const term = state.term + draws.below(3);
+  const distance = drawPadding(follower.node.context, draws, 'terms and entries ahead', 4);
+  const term = state.term + draws.below(3) + distance;
   const own = follower.node.driver(id).node.lastEntry();
-  const log = draws.oneOf([{ index: 0, logTerm: 0 }, own, { index: own.index + 5, logTerm: state.term }]);
+  const log = draws.oneOf([{ index: 0, logTerm: 0 }, own, { index: own.index + 5 + distance, logTerm: state.term }]);
   return makeMessage(msgType, id, { from: follower.anySender(), term, ...log, context });
 }
 

@@ -4,12 +4,12 @@ import { HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
 import { checkDrawnReads } from './drawn-follower-reads';
-import { FEW_READS, ReadGroup } from './read-group';
+import { ReadGroup } from './read-group';
 
 const PROPERTY = 'reads of followers';
 
@@ -18,7 +18,6 @@ export const followers = gradedTest('lab5b', 'follower-reads', {
     'A follower asks its leader for the index of a read, and answers the read when it has applied the entry ' +
     'at this index',
   points: 8,
-  settings: [PADDING],
   references: thesis('section 6.4'),
   docsAnchor: 'reads-of-followers',
   async run(context) {
@@ -167,8 +166,7 @@ async function equalContexts(context: ScenarioContext): Promise<void> {
   const group = await ReadGroup.led(context, { size: 3 });
   group.read(1, 'first');
   const responses = group.answerHeartbeats();
-  for (const id of group.ids)
-    group.readAmongOthers(id, `of node ${id}`, { context: bytesOf('same'), largest: FEW_READS });
+  for (const id of group.ids) group.readAmongOthers(id, `of node ${id}`, { context: bytesOf('same'), largest: MANY });
   await group.settle();
   for (const response of responses) group.step(1, response);
   await group.settle();
@@ -202,7 +200,7 @@ async function farBehind(context: ScenarioContext): Promise<void> {
   const index = applied + 1 + padding(context, 'missing entries');
   group.read(3, 'a');
   group.tellIndex(3, 'a', index);
-  for (let left = padding(context, 'heartbeats', FEW_READS); left > 0; left--)
+  for (let left = padding(context, 'heartbeats', MANY); left > 0; left--)
     group.step(3, heartbeat({ from: 1, to: 3, term }));
   const what = `Node 3 has applied entry ${applied}, and receives ${index} as the index of a read`;
   group.expectWaiting(['a'], PROPERTY, what);

@@ -1,4 +1,5 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { withPadding } from '#grader/parts/scenarios/raft/long-queue';
 
 import { clockDrift } from './clock-drift';
 import { followers } from './followers';
@@ -12,7 +13,7 @@ import { simulatedReads } from './simulated-reads';
 import { linearizableReads, readsWithoutWrites } from './stores';
 import { transferring } from './transferring';
 
-export const tests: readonly GradedTest[] = [
+export const tests: readonly GradedTest[] = withPadding([
   rounds,
   sharing,
   newLeader,
@@ -25,4 +26,4 @@ export const tests: readonly GradedTest[] = [
   readsWithoutWrites,
   simulatedReads,
   linearizableReads,
-];
+]);

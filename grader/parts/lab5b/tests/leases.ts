@@ -3,7 +3,7 @@ import { HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
+import { MANY } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
@@ -12,7 +12,6 @@ import { checkDrawnReads } from './drawn-follower-reads';
 import { checkDrawnLeader } from './drawn-leader';
 import { checkDrawnNewLeader } from './drawn-new-leader';
 import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, TICK_MS } from './lease-group';
-import { FEW_READS } from './read-group';
 
 const PROPERTY = 'leases';
 
@@ -30,7 +29,6 @@ export const leases = gradedTest('lab5b', 'leases', {
     'While its lease lasts, a leader answers reads without messages; ' +
     'the lease begins when the round began, and ends before the promises',
   points: 8,
-  settings: [PADDING],
   references: thesis('section 6.4.1'),
   docsAnchor: 'leases',
   async run(context) {
@@ -75,7 +73,7 @@ async function presentCommitIndex(context: ScenarioContext): Promise<void> {
   for (let left = group.inFlight.length; left > 0; left--) group.deliver();
   group.slow.add(1);
   await group.settle();
-  group.readAmongOthers(1, 'a', { largest: FEW_READS });
+  group.readAmongOthers(1, 'a', { largest: MANY });
   const what = `Node 1 has a lease, and has committed entry ${index} since the lease began`;
   group.expectWaiting(['a'], PROPERTY, `${what}. Its disk is slow, and it has not applied the entry`);
   group.slow.delete(1);
@@ -128,7 +126,7 @@ async function readsDuringRound(context: ScenarioContext): Promise<void> {
   const [response] = group.answerHeartbeats();
   const halfMs = Math.floor(LEASE_MS_MAX / 2);
   group.wait(halfMs);
-  group.readAmongOthers(1, 'second', { largest: FEW_READS });
+  group.readAmongOthers(1, 'second', { largest: MANY });
   group.step(1, response!);
   const what = `Node 1 began a round. ${halfMs} ms later a second read began, and then the answer arrived`;
   group.expectAnswered(['first', 'second'], PROPERTY, what);

@@ -2,12 +2,12 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, PADDING_MAX } from '#harness/scenario/padding';
+import { MANY, PADDING_MAX } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
 import { checkDrawnNewLeader } from './drawn-new-leader';
-import { FEW_READS, FEW_TICKS, ReadGroup } from './read-group';
+import { FEW_TICKS, ReadGroup } from './read-group';
 
 const PROPERTY = 'reads of a new leader';
 
@@ -20,7 +20,6 @@ const READERS: readonly (readonly number[])[] = [[2], [3], [2, 3], [3, 2]];
 export const newLeader = gradedTest('lab5b', 'new-leader-waits', {
   title: 'A new leader answers no read, its own or that of a follower, before the first entry of its term is committed',
   points: 8,
-  settings: [PADDING],
   references: thesis('section 6.4'),
   docsAnchor: 'a-new-leader',
   async run(context) {
@@ -46,7 +45,7 @@ async function waitsForFirstEntry(context: ScenarioContext, size: number, reader
   const isPadded = size === 3 && readers === READERS.at(-1);
   const names = readers.map((id) => `of node ${id}`);
   for (const [i, id] of readers.entries()) {
-    if (isPadded) group.readAmongOthers(id, names[i]!, { largest: id === 2 ? PADDING_MAX : FEW_READS });
+    if (isPadded) group.readAmongOthers(id, names[i]!, { largest: id === 2 ? PADDING_MAX : MANY });
     else group.read(id, names[i]!);
     await group.settle();
   }

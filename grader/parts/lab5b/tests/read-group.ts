@@ -1,4 +1,3 @@
-import type { RaftNode } from '#cluster/raft-node';
 import { heartbeatResponse } from '#grader/parts/scenarios/raft/fake-messages';
 import { readId } from '#grader/parts/scenarios/raft/node-among-fakes';
 import {
@@ -10,7 +9,7 @@ import {
 import { type MemberConfig, ScriptedMember } from '#grader/parts/scenarios/raft/scripted-member';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import type { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { alwaysUnsafe } from '#harness/verdict/cause';
@@ -46,11 +45,10 @@ interface Read {
 }
 
 /**
- * Limits for padding that another case already has in full. Plain code looks at all waiting reads after each event, so
+ * A limit for padding that another case already has in full. Plain code looks at all waiting reads after each event, so
  * it needs seconds for the largest amount.
  */
-export const FEW_READS = 1_100;
-export const FEW_TICKS = 2_200;
+export const FEW_TICKS = 2 * MANY;
 
 /**
  * A group that reads without the log. Its nodes handle readies at once. The test decides which messages are delivered.
@@ -202,17 +200,6 @@ export class ReadGroup extends ScriptedGroup {
         property,
         () => `${what()}. A majority answers its heartbeats. Expected an answer to the read, found none.`,
       );
-    });
-  }
-
-  /** Gives a node many inputs, which a report shows as one call. */
-  private repeat(id: number, what: string, times: number, input: (node: RaftNode, i: number) => void): void {
-    if (times === 0) return;
-    this.call(id, what, (node) => {
-      for (let i = 0; i < times; i++) {
-        input(node, i);
-        this.context.simulation.reportProgress();
-      }
     });
   }
 

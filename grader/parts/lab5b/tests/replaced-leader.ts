@@ -3,18 +3,17 @@ import { appendMessage, heartbeat } from '#grader/parts/scenarios/raft/fake-mess
 import { HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
+import { MANY } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
-import { FEW_READS, ReadGroup } from './read-group';
+import { ReadGroup } from './read-group';
 
 const PROPERTY = 'reads of a replaced leader';
 
 export const replacedLeader = gradedTest('lab5b', 'replaced-leader', {
   title: 'A leader that was replaced answers no read with old data, also if it is elected again',
   points: 8,
-  settings: [PADDING],
   references: thesis('section 6.4'),
   docsAnchor: 'a-replaced-leader',
   async run(context) {
@@ -29,7 +28,7 @@ export const replacedLeader = gradedTest('lab5b', 'replaced-leader', {
 async function replace(group: ReadGroup): Promise<number> {
   const isOld = (id: number): boolean => id === 1 || id === 5;
   group.isDropped = ({ from, to }) => isOld(from) !== isOld(to);
-  group.readAmongOthers(1, 'a', { largest: FEW_READS });
+  group.readAmongOthers(1, 'a', { largest: MANY });
   group.read(5, 'b');
   await group.settle();
   await group.elect(2);
@@ -93,7 +92,7 @@ async function keepsIndexes(context: ScenarioContext): Promise<void> {
     for (let left = group.inFlight.length; left > 0; left--) group.deliver();
     group.slow.add(1);
     await group.settle();
-    group.readAmongOthers(1, 'a', { largest: FEW_READS });
+    group.readAmongOthers(1, 'a', { largest: MANY });
     await group.settle();
     group.expectWaiting(['a'], 'confirmed reads', `Node 1 has committed entry ${index}, and has not applied it`);
     group.step(1, heartbeat({ from: 2, to: 1, term: group.status(1).term + 1 }));

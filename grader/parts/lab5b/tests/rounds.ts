@@ -2,18 +2,17 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { thesis } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
+import { MANY } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
-import { FEW_READS, ReadGroup } from './read-group';
+import { ReadGroup } from './read-group';
 
 const PROPERTY = 'confirmed reads';
 
 export const rounds = gradedTest('lab5b', 'read-after-round', {
   title: 'A leader answers a read after a majority has answered its heartbeats, and adds nothing to the log',
   points: 8,
-  settings: [PADDING],
   references: thesis('section 6.4'),
   docsAnchor: 'rounds',
   async run(context) {
@@ -75,7 +74,7 @@ async function appliedFirst(context: ScenarioContext): Promise<void> {
   for (let left = group.inFlight.length; left > 0; left--) group.deliver();
   group.slow.add(1);
   await group.settle();
-  group.readAmongOthers(1, 'a', { largest: FEW_READS });
+  group.readAmongOthers(1, 'a', { largest: MANY });
   await group.settle();
   const what = `Node 1 has committed entry ${index}, and its disk is slow`;
   group.expectWaiting(

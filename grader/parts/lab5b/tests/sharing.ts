@@ -4,13 +4,13 @@ import { HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
+import { MANY } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { checkDrawnLeader } from './drawn-leader';
-import { FEW_READS, FEW_TICKS, ReadGroup } from './read-group';
+import { FEW_TICKS, ReadGroup } from './read-group';
 
 const PROPERTY = 'rounds of reads';
 
@@ -19,7 +19,6 @@ export const sharing = gradedTest('lab5b', 'rounds-of-reads', {
     'Reads that wait share a round; only responses to the heartbeats of the latest round count, once per member; ' +
     'lost heartbeats are repeated',
   points: 8,
-  settings: [PADDING],
   references: thesis('section 6.4'),
   docsAnchor: 'one-round-for-many-reads',
   async run(context) {
@@ -216,7 +215,7 @@ async function waitingLonger(context: ScenarioContext): Promise<void> {
   group.read(1, 'a');
   const [two, three] = group.answerHeartbeats() as [Message, Message];
   group.step(1, two);
-  group.readAmongOthers(1, 'b', { largest: FEW_READS });
+  group.readAmongOthers(1, 'b', { largest: MANY });
   group.tick(1, 2 * HEARTBEAT_TICKS);
   group.tickForLong(1, FEW_TICKS);
   group.takeInFlight();

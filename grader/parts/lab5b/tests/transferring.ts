@@ -3,7 +3,6 @@ import { foundersStorage } from '#grader/parts/scenarios/raft/changes';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { thesis } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 
@@ -20,7 +19,6 @@ export const transferring = gradedTest('lab5b', 'leases-and-transfers', {
     'A leader transfer is not delayed by promises, and a leader that has begun one reads with rounds for the ' +
     'rest of its term',
   points: 6,
-  settings: [PADDING],
   references: thesis('section 6.4.1'),
   docsAnchor: 'leases-and-transfers',
   async run(context) {

@@ -5,6 +5,7 @@
  */
 import { type Draws, drawnRuns } from '#grader/parts/scenarios/draws';
 import { START } from '#grader/parts/scenarios/raft/changes';
+import { amongFillers, drawPadding } from '#grader/parts/scenarios/raft/drawn-padding';
 import { vote } from '#grader/parts/scenarios/raft/fake-messages';
 import { NodeAmongFakes, STRANGER } from '#grader/parts/scenarios/raft/node-among-fakes';
 import { check } from '#harness/scenario/check';
@@ -23,9 +24,6 @@ const INPUTS = purpose('joint: drawn inputs of a candidate');
 const RUNS = 40;
 const PROPERTY: Property = 'joint majorities';
 
-/** The entry of the change. */
-const ENTRY = { index: START.index + 1, term: START.term };
-
 export function checkDrawnCandidate(context: ScenarioContext): Promise<void> {
   return drawnRuns(context, INPUTS, RUNS, async (draws) => {
     const before = drawConfiguration(draws);
@@ -34,14 +32,16 @@ export function checkDrawnCandidate(context: ScenarioContext): Promise<void> {
     if (after === undefined) return;
     const storage = storageWithConfiguration(ConfStateV2.fromPartial(before));
     const data = ConfChangeV2.encode(change).finish();
-    storage.append([makeEntry(ENTRY.term, ENTRY.index, data, EntryType.EntryConfChangeV2)]);
+    const entry = makeEntry(START.term, START.index + 1, data, EntryType.EntryConfChangeV2);
+    const { entries, index } = amongFillers(entry, () => drawPadding(context, draws, 'other entries', 2));
+    storage.append(entries);
     const id = draws.oneOf(votersOf(before));
     const config = { ...JOINT_CONFIG, id, members: [], electionTicks: 3, heartbeatTicks: 1 };
     const candidate = new DrawnCandidate(await NodeAmongFakes.of(context, config, storage), draws, before);
     candidate.campaign();
     candidate.receiveVotes(draws.below(4));
     if (!candidate.isUndecided()) return;
-    candidate.apply(change, after);
+    candidate.apply(index, change, after);
     candidate.receiveVotes(Infinity);
   });
 }
@@ -78,10 +78,13 @@ class DrawnCandidate {
     for (const from of this.senders.splice(0, countMax)) if (this.isUndecided()) this.receiveVote(from);
   }
 
-  apply(change: ConfChangeV2, after: ConfStateV2): void {
+  apply(index: number, change: ConfChangeV2, after: ConfStateV2): void {
     const { node } = this;
-    node.handle(`learnCommitted: entry ${ENTRY.index}@${ENTRY.term}`, PROPERTY, (raft) => raft.learnCommitted(ENTRY));
-    const sent = node.processReady();
+    const { term } = START;
+    node.handle(`learnCommitted: entry ${index}@${term}`, PROPERTY, (raft) => raft.learnCommitted({ index, term }));
+    // A ready may have only some of the committed entries.
+    let sent = node.processReady();
+    for (let left = index; left > 0 && node.state.log.applied < index; left--) sent = node.processReady();
     this.confState = after;
     this.applied = ` During the election, it has applied a change: ${describeConfChangeV2(change)}.`;
     check(

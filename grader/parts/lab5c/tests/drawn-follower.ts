@@ -5,6 +5,7 @@
  */
 import { type Draws, drawnRuns } from '#grader/parts/scenarios/draws';
 import { START } from '#grader/parts/scenarios/raft/changes';
+import { amongFillers, drawPadding } from '#grader/parts/scenarios/raft/drawn-padding';
 import {
   type Envelope,
   appendMessage,
@@ -68,11 +69,11 @@ class JointFollower {
     const change = drawChange(draws, latest.confState);
     const confState =
       latest.index <= node.state.log.committed ? configurationAfter(latest.confState, change) : undefined;
-    const index = last.index + 1;
-    const entries =
+    const [entry] =
       confState === undefined
-        ? entriesOf([envelope.term], index)
-        : [makeEntry(envelope.term, index, ConfChangeV2.encode(change).finish(), EntryType.EntryConfChangeV2)];
+        ? entriesOf([envelope.term], last.index + 1)
+        : [makeEntry(envelope.term, last.index + 1, ConfChangeV2.encode(change).finish(), EntryType.EntryConfChangeV2)];
+    const { entries, index } = amongFillers(entry!, () => drawPadding(node.context, draws, 'entries of an append', 4));
     if (confState !== undefined) configurations.push({ index, confState });
     node.receive(appendMessage(envelope, { ...last, entries }), PROPERTY);
   }

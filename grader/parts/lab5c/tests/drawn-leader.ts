@@ -6,6 +6,7 @@
 import { drawValue, printDistinctly } from '#grader/parts/scenarios/awkward-data';
 import { type Draws, drawnRuns } from '#grader/parts/scenarios/draws';
 import { START } from '#grader/parts/scenarios/raft/changes';
+import { drawLogPadding, drawPadding, fillerEntries } from '#grader/parts/scenarios/raft/drawn-padding';
 import { appendResponse, entriesOf, heartbeatResponse, vote } from '#grader/parts/scenarios/raft/fake-messages';
 import { NodeAmongFakes, STRANGER } from '#grader/parts/scenarios/raft/node-among-fakes';
 import { check, checkAccepted, checkData, checkEqual, checkRefused } from '#harness/scenario/check';
@@ -100,10 +101,11 @@ class JointLeader {
     private confState: ConfStateV2,
   ) {}
 
-  /** Starts a node whose log ends with two uncommitted entries of an earlier term. */
+  /** Starts a node whose log ends with at least two uncommitted entries of an earlier term. */
   static async start(context: ScenarioContext, draws: Draws, confState: ConfStateV2): Promise<JointLeader> {
     const storage = storageWithConfiguration(ConfStateV2.fromPartial(confState));
     storage.append(entriesOf([START.term, START.term], START.index + 1));
+    storage.append(fillerEntries(START.term, START.index + 3, drawLogPadding(context, draws)));
     const config = {
       ...JOINT_CONFIG,
       id: draws.oneOf(votersOf(confState)),
@@ -121,6 +123,9 @@ class JointLeader {
   /** Runs an election in which the members respond in random order until it is decided. */
   campaign(grants: () => boolean): void {
     const { node, confState } = this;
+    // A voter that is a majority by itself would win the first of many elections.
+    if (!isJointMajority(confState, [node.id]) && drawPadding(node.context, this.draws, 'long phases', 8) > 0)
+      node.timeOutOften(this.draws);
     const term = node.state.term + 1;
     const [granted, refused]: [number[], number[]] = [[node.id], []];
     const silent = this.draws.shuffled([...node.peers, STRANGER]);
@@ -175,6 +180,8 @@ class JointLeader {
     if (this.node.state.transferTarget !== 0) return;
     this.lastIndex = this.node.propose(this.node.id, bytesOf('x')).index;
     this.compare(`proposed entry ${this.lastIndex}`);
+    this.node.proposeMany(this.draws, 8);
+    this.lastIndex = this.node.status(this.node.id).lastIndex;
   }
 
   acknowledge(
@@ -197,6 +204,7 @@ class JointLeader {
     const { node } = this;
     for (const from of node.peers) node.step(node.id, heartbeatResponse({ from, to: node.id, term: node.state.term }));
     node.tick(node.id);
+    node.leadForLong(this.draws, 12);
     this.compare('ticked');
   }
 
@@ -348,16 +356,9 @@ class JointLeader {
     node.expect(node.id, { role: 'leader', lastIndex: this.lastIndex }, JOINT_CHANGES, what);
     const matchOf = (id: number): number => (id === node.id ? this.lastIndex : (this.matches.get(id) ?? 0));
     const voters = votersOf(confState);
-    for (let index = this.commit + 1; index <= this.lastIndex; index++) {
-      const isOwn = node.driver(node.id).node.termAt(index) === node.state.term;
-      if (
-        isOwn &&
-        isJointMajority(
-          confState,
-          voters.filter((id) => matchOf(id) >= index),
-        )
-      )
-        this.commit = index;
+    for (const index of voters.map(matchOf)) {
+      const holders = voters.filter((id) => matchOf(id) >= index);
+      if (index >= this.firstIndex && isJointMajority(confState, holders)) this.commit = Math.max(this.commit, index);
     }
     const matches = node.state.members.map((id) => `node ${id} up to ${matchOf(id)}`).join(', ');
     node.expect(

@@ -3,7 +3,6 @@ import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/sc
 import { paper } from '#grader/parts/scenarios/references';
 import { check, checkData, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import { describeConfChangeV2 } from '#kit/raft/message';
@@ -25,7 +24,6 @@ export const enteringAndLeaving = gradedTest('lab5c', 'enter-and-leave', {
     'A change of several members enters a joint configuration when its entry is applied; ' +
     'the leader leaves it by itself, or waits for the host',
   points: 8,
-  settings: [PADDING],
   references: paper('section 6'),
   docsAnchor: 'entering-and-leaving',
   async run(context) {

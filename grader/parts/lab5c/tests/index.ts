@@ -1,6 +1,7 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import type { FreeRun } from '#grader/catalogue/free-run-size';
 import { runRaftNodes } from '#grader/parts/scenarios/free-run/raft-nodes';
+import { withPadding } from '#grader/parts/scenarios/raft/long-queue';
 
 import { changingConfigurations } from './changing-configurations';
 import { commonMajorities } from './common-majorities';
@@ -16,7 +17,7 @@ import { replacing } from './replacing';
 import { restoring } from './restoring';
 import { simulatedJoint } from './simulation';
 
-export const tests: readonly GradedTest[] = [
+export const tests: readonly GradedTest[] = withPadding([
   // Pure functions.
   majorities,
   changingConfigurations,
@@ -32,6 +33,6 @@ export const tests: readonly GradedTest[] = [
   // Exhaustive exploration, and simulation with all faults.
   explored,
   simulatedJoint,
-];
+]);
 
 export const freeRun: FreeRun = (context, size) => runRaftNodes(context, size, JOINT_CONFIG);

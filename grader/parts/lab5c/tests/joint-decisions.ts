@@ -5,7 +5,6 @@ import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { paper } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
@@ -35,7 +34,6 @@ export const jointDecisions = gradedTest('lab5c', 'joint-decisions', {
     'In a joint configuration, a commit, an election and a quorum check need a majority of the old voters and ' +
     'one of the new voters',
   points: 8,
-  settings: [PADDING],
   references: paper('section 6'),
   docsAnchor: 'commits-and-elections',
   async run(context) {

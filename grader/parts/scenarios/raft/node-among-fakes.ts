@@ -4,18 +4,23 @@
  */
 import type { RaftNode } from '#cluster/raft-node';
 import { printDistinctly } from '#grader/parts/scenarios/awkward-data';
+import type { Draws } from '#grader/parts/scenarios/draws';
 import { checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { fakeMessageCall } from '#harness/trace/describe-ready';
 import { copyBytes, toHex } from '#kit/bytes';
-import { messageName } from '#kit/raft/message';
+import { makeMessage, messageName } from '#kit/raft/message';
+import type { ReadRequest } from '#kit/raft/reads';
 import type { RaftState } from '#kit/raft/state';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Message, MessageType } from '#kit/wire/raft';
 import type { CallNote } from '#harness/trace/facts';
+import { quantity } from '#kit/quantity';
 
-import { ScriptedGroup } from './scripted-group';
+import { drawPadding } from './drawn-padding';
+import { type Envelope, heartbeat, heartbeatResponse } from './fake-messages';
+import { ScriptedGroup, tickCall } from './scripted-group';
 import { type MemberConfig, ScriptedMember } from './scripted-member';
 
 /** Node ids with gaps, whose numeric order differs from their order as strings. */
@@ -23,6 +28,12 @@ export const NODE_IDS: readonly number[] = [1, 2, 3, 5, 9, 10, 11, 20, 33, 100];
 
 /** A node that is never a member. */
 export const STRANGER = 7;
+
+const LISTED_MAX = 16;
+const SEARCHED_ENTRIES_MAX = 100_000;
+
+/** `MANY` proposals of this size have more than 1 MiB. */
+const PROPOSAL_BYTES = 1_000;
 
 /**
  * One real node whose peers are fake. Its outgoing messages stay queued until the test calls `flush`, as with a busy
@@ -104,6 +115,64 @@ export class NodeAmongFakes extends ScriptedGroup {
     if (driver.node.hasReady()) this.call(this.id, 'ready and advance', (node) => driver.finish(node.ready()));
     return [...this.state.messages];
   }
+
+  /** Ticks a leader, which passes its quorum check. */
+  tickInOffice(): void {
+    this.call(this.id, () => ({ ...tickCall(), what: 'tick, while all members respond' }), tickInOffice);
+  }
+
+  /** In one of `oneIn` calls of a padded run, a leader gets many proposals. */
+  proposeMany(draws: Draws, oneIn: number): void {
+    const count = drawPadding(this.context, draws, 'proposals', oneIn);
+    const data = new Uint8Array(count === 0 ? 0 : PROPOSAL_BYTES);
+    this.repeatUnheard(this.id, quantity(count, 'more proposal'), count, (node) => node.propose(data));
+  }
+
+  /** In one of `oneIn` calls of a padded run, a leader stays in office for many ticks, but its messages are lost. */
+  leadForLong(draws: Draws, oneIn: number): void {
+    const ticks = drawPadding(this.context, draws, 'ticks in office', oneIn);
+    this.repeatUnheard(this.id, `${quantity(ticks, 'tick')}, while all members respond`, ticks, (node) => {
+      tickInOffice(node);
+      passQuorumCheck(node);
+    });
+  }
+
+  /** In a padded run, the node follows a leader for many ticks. */
+  followForLong(draws: Draws, leader: Envelope): void {
+    const ticks = this.drawDuration(draws, 'ticks as a follower');
+    this.repeatUnheard(this.id, `${quantity(ticks, 'heartbeat')} of node ${leader.from}, with ticks`, ticks, (node) => {
+      node.step(heartbeat(leader));
+      node.tick();
+    });
+  }
+
+  /** In a padded run, many election timeouts of a node that does not lead elapse without any response. */
+  timeOutOften(draws: Draws): void {
+    const timeouts = this.drawDuration(draws, 'timeouts');
+    this.repeatUnheard(this.id, `${quantity(timeouts, 'election timeout')} without a response`, timeouts, (node) => {
+      const { electionElapsed, electionTimeout } = node.inspect();
+      for (let tick = electionElapsed; tick < electionTimeout; tick++) node.tick();
+    });
+  }
+
+  /** A node that does not lead may search its log at each tick, so its phases are shorter if its log is long. */
+  private drawDuration(draws: Draws, name: string): number {
+    const affordable = Math.ceil(SEARCHED_ENTRIES_MAX / this.state.log.entries.length);
+    return Math.min(affordable, drawPadding(this.context, draws, name, 1));
+  }
+}
+
+function tickInOffice(node: RaftNode): void {
+  passQuorumCheck(node);
+  node.tick();
+}
+
+/** If the next tick has a quorum check, all members respond. These responses confirm no read, and cause no append. */
+function passQuorumCheck(node: RaftNode): void {
+  const { electionElapsed, config, members, term } = node.inspect();
+  if (electionElapsed + 1 >= config.electionTicks)
+    for (const from of members.filter((member) => member !== config.id))
+      node.stepExpedited(heartbeatResponse({ from, to: config.id, term }));
 }
 
 /** Formats the context of a message: `context "7"`, or `no context`. */
@@ -111,9 +180,22 @@ export function describeContext({ context }: Pick<Message, 'context'>): string {
   return context === undefined ? 'no context' : `context ${printDistinctly(context)}`;
 }
 
+/** Gives a node a read of its own, or the request of a follower. */
+export function startRead(node: RaftNode, { from, context }: ReadRequest): void {
+  const { config, term } = node.inspect();
+  if (from === config.id) node.readIndex(context);
+  else node.step(makeMessage(MessageType.MsgReadIndex, config.id, { from, term, context }));
+}
+
 /** The same for equal reads, and for no others. */
 export function readId({ from, context }: Pick<Message, 'from' | 'context'>): string {
   return context === undefined ? `${from}` : `${from} ${toHex(context)}`;
+}
+
+/** Joins the first texts, and counts the others, so that a message never lists the padding. */
+export function listFirst(texts: readonly string[], separator: string): string {
+  if (texts.length <= LISTED_MAX) return texts.join(separator);
+  return `${texts.slice(0, 3).join(separator)} and ${texts.length - 3} more`;
 }
 
 export function describeRead(read: Pick<Message, 'from' | 'context'>): string {

@@ -10,6 +10,9 @@ import { patternedBytes } from './extremes';
 
 const SMALL_BYTES = 1_000;
 
+/** A message names the ends of at most this many terms. */
+const RUNS_MAX = 8;
+
 /** The data of the entries repeat with this period, as the commands of real clients do. Some entries have no data. */
 const PERIOD = 251;
 
@@ -99,5 +102,6 @@ export function describeRuns(entries: readonly Entry[]): string {
     runs.push(i === start ? `${index}@${term}` : `${entries[start]!.index}@${term} to ${index}@${term}`);
     start = i + 1;
   }
+  if (runs.length > RUNS_MAX) return `${runs[0]} to ${runs.at(-1)}, with ${runs.length} terms`;
   return runs.join(', ') || 'no entries';
 }

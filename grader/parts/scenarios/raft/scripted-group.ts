@@ -158,6 +158,25 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
     return this.act(id, (node) => tracedCall(notes, { call, result: returned }, () => action(node)));
   }
 
+  /** Gives a node many inputs, which a report shows as one call. */
+  repeat(id: number, what: string, times: number, input: (node: RaftNode, i: number) => void): void {
+    if (times === 0) return;
+    this.call(id, what, (node) => {
+      for (let i = 0; i < times; i++) {
+        input(node, i);
+        this.context.simulation.reportProgress();
+      }
+    });
+  }
+
+  /** Like `repeat`, but the messages of the node are lost. */
+  repeatUnheard(id: number, what: string, times: number, input: (node: RaftNode, i: number) => void): void {
+    this.repeat(id, what, times, (node, i) => {
+      input(node, i);
+      node.takeMessages();
+    });
+  }
+
   /** Works on a node's state directly, as a later part does, and completes the new messages as the host does. */
   onState<Result>(
     id: number,

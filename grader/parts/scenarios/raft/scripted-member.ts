@@ -7,6 +7,8 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { RaftConfig } from '#kit/raft/config';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 
+import { withLongQueue } from './long-queue';
+
 /** The configuration of a member. `random` defaults to the store's random number generator. */
 export type MemberConfig = Omit<RaftConfig, 'random'> & Partial<Pick<RaftConfig, 'random'>>;
 
@@ -24,8 +26,8 @@ export class ScriptedMember implements RaftMember {
   ): Promise<ScriptedMember> {
     const disk = new RaftDisk(storage);
     const store = context.store(async ({ runtime }, code) => {
-      const { RaftNode } = code.load('#cluster/raft-node');
-      return { driver: new RaftDriver(RaftNode, { random: (bound) => runtime.random(bound), ...config }, disk), code };
+      const Node = withLongQueue(context, code.load('#cluster/raft-node').RaftNode);
+      return { driver: new RaftDriver(Node, { random: (bound) => runtime.random(bound), ...config }, disk), code };
     });
     await store.start();
     return new ScriptedMember(config, store);

@@ -11,7 +11,6 @@ import { RaftDisk } from '#harness/scenario/raft/raft-disk';
 import { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { MethodTexts } from '#harness/scenario/traced-calls';
-import type { Simulation } from '#harness/simulation/simulation';
 import type { StateNote } from '#harness/trace/vocabulary';
 import type { ModuleName, Modules } from '#harness/simulation/modules';
 import { bytesOf, printBytes } from '#kit/bytes';
@@ -23,6 +22,7 @@ import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 import { type CallNote, returns } from '#harness/trace/facts';
 
+import { withLongQueue } from './long-queue';
 import { ELECTION_TICKS } from './scripted-group';
 
 /**
@@ -31,7 +31,7 @@ import { ELECTION_TICKS } from './scripted-group';
  */
 export class ScriptedCode implements NodeCode {
   private constructor(
-    private readonly simulation: Simulation,
+    readonly context: ScenarioContext,
     private readonly store: { readonly actor: string; subjects: number },
     private readonly code: NodeCode,
   ) {}
@@ -39,7 +39,7 @@ export class ScriptedCode implements NodeCode {
   static async start(context: ScenarioContext): Promise<ScriptedCode> {
     const store = context.store(async (_, code) => code);
     await store.start();
-    return new ScriptedCode(context.simulation, { actor: store.actor, subjects: 0 }, store.service!);
+    return new ScriptedCode(context, { actor: store.actor, subjects: 0 }, store.service!);
   }
 
   load<Name extends ModuleName>(name: Name): Modules[Name] {
@@ -47,7 +47,7 @@ export class ScriptedCode implements NodeCode {
   }
 
   fresh(): ScriptedCode {
-    return new ScriptedCode(this.simulation, this.store, this.code.fresh());
+    return new ScriptedCode(this.context, this.store, this.code.fresh());
   }
 
   /**
@@ -55,7 +55,12 @@ export class ScriptedCode implements NodeCode {
    * identifies the object in messages.
    */
   subject(name: string, kind?: CallNote['actorKind']): SubjectNotes {
-    return new SubjectNotes(this.simulation, `${this.store.actor}, subject ${++this.store.subjects}`, name, kind);
+    return new SubjectNotes(
+      this.context.simulation,
+      `${this.store.actor}, subject ${++this.store.subjects}`,
+      name,
+      kind,
+    );
   }
 }
 
@@ -96,7 +101,7 @@ export class ScriptedNode extends RaftDriver {
     }: ScriptedNodeOptions = {},
   ) {
     const ownCode = code.fresh();
-    const { RaftNode: Node } = ownCode.load('#cluster/raft-node');
+    const Node = withLongQueue(code.context, ownCode.load('#cluster/raft-node').RaftNode);
     const config = {
       id: 1,
       members,

@@ -1,0 +1,67 @@
+/**
+ * The padding of the tests with random inputs. Any input of such a test can be large, so that each rule meets each
+ * size. These functions draw nothing in a run without padding.
+ */
+import { type TestCase, testCase } from '#grader/catalogue/test-case';
+import { type Draws, drawnRuns } from '#grader/parts/scenarios/draws';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { MANY, PADDING, PADDING_MAX, padding } from '#harness/scenario/padding';
+import { purpose } from '#harness/simulation/choices/choices';
+import { makeEntry } from '#kit/raft/message';
+import type { Entry } from '#kit/wire/raft';
+
+import { patternedBytes } from './extremes';
+
+/** The sizes of the data of successive entries. `MANY` entries have more than 1 MiB. */
+const DATA_BYTES = [0, 1, 40, 900, 4_000];
+
+/**
+ * A case with random inputs that are often large. It runs only in the seed with the largest padding, and
+ * each of its runs is a part.
+ */
+export function largeRunsCase(
+  title: string,
+  runs: number,
+  run: (context: ScenarioContext, draws: Draws) => Promise<void> | void,
+): TestCase {
+  const inputs = purpose(`large runs: ${run.name}`);
+  const largeRuns = async (context: ScenarioContext): Promise<void> => {
+    if (context.setting(PADDING) === PADDING_MAX)
+      await drawnRuns(context, inputs, runs, (draws) => run(context, draws));
+  };
+  return testCase(title, largeRuns, { isPart: false });
+}
+
+/** The number of further entries in one section of a stored log. The real size is rare, because of its time. */
+export function drawLogPadding(context: ScenarioContext, draws: Draws): number {
+  const all = padding(context, 'more entries');
+  if (all === 0) return 0;
+  return { none: 0, many: Math.min(all, MANY), all }[draws.weighted({ none: 2, many: 3, all: 1 })];
+}
+
+/**
+ * The size of one input: at most `MANY` in one of `oneIn` calls, and otherwise 0.
+ * @param name see `padding`
+ */
+export function drawPadding(context: ScenarioContext, draws: Draws, name: string, oneIn: number): number {
+  const amount = padding(context, name, MANY);
+  return amount > 0 && draws.oneIn(oneIn) ? amount : 0;
+}
+
+/** Creates `count` ordinary entries from index `first` on. They share their data, so they cost little. */
+export function fillerEntries(term: number, first: number, count: number): Entry[] {
+  if (count === 0) return [];
+  const bytes = patternedBytes(DATA_BYTES.at(-1)!);
+  const data = DATA_BYTES.map((size) => bytes.subarray(0, size));
+  const entries: Entry[] = [];
+  for (let index = first; index < first + count; index++)
+    entries.push(makeEntry(term, index, data[index % data.length]));
+  return entries;
+}
+
+/** Puts drawn padding before and behind `entry`, which moves to a later index. All entries have its term. */
+export function amongFillers(entry: Entry, drawCount: () => number): { entries: Entry[]; index: number } {
+  const before = fillerEntries(entry.term, entry.index, drawCount());
+  const index = entry.index + before.length;
+  return { entries: before.concat({ ...entry, index }, fillerEntries(entry.term, index + 1, drawCount())), index };
+}

@@ -1,0 +1,97 @@
+/**
+ * A host that waits for its disk takes no messages, so the queue of its node can be long. No rule depends on that. The
+ * drivers therefore give a node each input behind many old messages, which the test never sees.
+ */
+import type { RaftNode } from '#cluster/raft-node';
+import type { GradedTest } from '#grader/catalogue/graded-test';
+import { check } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
+import type { RaftNodeClass } from '#harness/scenario/raft/raft-driver';
+import type { Setting } from '#harness/scenario/settings';
+import type { RaftState } from '#kit/raft/state';
+import type { Message } from '#kit/wire/raft';
+
+import { vote } from './fake-messages';
+
+const QUEUED_MESSAGES: Setting<number> = {
+  ...PADDING,
+  name: 'queuedMessages',
+  meaning: 'The number of old messages that wait in `state.messages` while a node handles an input.',
+  values: [4_400],
+};
+
+/** The old messages reject the vote requests of this node, which is not a member of any group. */
+const REMOVED_NODE = 999;
+
+/** A queue with more messages of the test's own is long enough, and would be copied for each input. */
+const OWN_MESSAGES_MAX = 1_000;
+
+const INPUTS = [
+  'tick',
+  'campaign',
+  'step',
+  'propose',
+  'proposeConfChange',
+  'proposeConfChangeV2',
+  'applyConfChange',
+  'applyConfChangeV2',
+  'transferLeader',
+  'readIndex',
+] as const;
+
+/** Lists the settings of the padding in each scripted test that has several seeds. */
+export function withPadding(tests: readonly GradedTest[]): readonly GradedTest[] {
+  return tests.map((test) => {
+    if (test.kind !== 'simulated' || test.method !== 'scripted' || test.seeds === 1) return test;
+    return { ...test, settings: [...(test.settings ?? []), PADDING, QUEUED_MESSAGES] };
+  });
+}
+
+/** The class of a node that has the run's old messages in its queue during each input. */
+export function withLongQueue(context: ScenarioContext, Node: RaftNodeClass): RaftNodeClass {
+  const amount = context.setting(QUEUED_MESSAGES);
+  if (amount === 0) return Node;
+  const queue = new LongQueue(context.inputs.size('queued messages', amount));
+  class BusyNode extends Node {}
+  for (const name of INPUTS) {
+    const input = Node.prototype[name];
+    Object.defineProperty(BusyNode.prototype, name, {
+      value(this: RaftNode, ...parameters: unknown[]): unknown {
+        return queue.during(this.inspect(), () => Reflect.apply(input, this, parameters));
+      },
+    });
+  }
+  return BusyNode;
+}
+
+class LongQueue {
+  /** All inputs use the same array, so that their time does not depend on its length. */
+  private messages: Message[] | undefined;
+
+  constructor(private readonly length: number) {}
+
+  during(state: RaftState, input: () => unknown): unknown {
+    const { length } = this;
+    // A node in term 0 has never sent a message.
+    if (state.term === 0 || state.messages.length > OWN_MESSAGES_MAX) return input();
+    const old = this.messages?.[0] ?? vote({ from: state.config.id, to: REMOVED_NODE, term: state.term }, true);
+    this.messages ??= new Array<Message>(length).fill(old);
+    this.messages.push(...state.messages);
+    state.messages = this.messages;
+    try {
+      const result = input();
+      check(
+        state.messages[length - 1] === old,
+        'messages',
+        () =>
+          `Node ${state.config.id} handled an input while ${length} messages waited to be sent. ` +
+          'Expected that they stay at the start of `state.messages`, found that some are missing or have moved.',
+      );
+      return result;
+    } finally {
+      state.messages = state.messages.slice(length);
+      this.messages.length = length;
+    }
+  }
+}
