@@ -38,7 +38,7 @@ export const quorumCheck = gradedTest('lab2aa', 'quorum-check', {
       onlyWith: ALL_FIELDS,
       isPart: true,
     }),
-    largeRunsCase('The quorum check works with a huge log, and after a long time', 10, largeResponses),
+    largeRunsCase('The quorum check works with a huge log, and after a long time', 8, largeResponses),
   ],
 });
 

@@ -46,7 +46,7 @@ export async function largeResponses(context: ScenarioContext, draws: Draws): Pr
   const group = await groupWithLongLog(context, draws, options);
   if (group.driver(1).node.inspect().log.entries.length > 0) drawIndexes(draws, group, 1);
   if (draws.oneIn(4)) stayForLong(group);
-  leadSeveralTerms(group, draws, () => draws.oneIn(8));
+  leadSeveralTerms(group, draws, () => draws.oneIn(12));
 }
 
 function leadSeveralTerms(group: ScriptedGroup, draws: Draws, leadsForLong = (): boolean => false): void {

@@ -57,7 +57,7 @@ export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
     testCase("A short append does not commit a follower's entries of an old leader", keepsStaleEntriesUncommitted, {
       onlyWith: CLUSTER_INPUTS,
     }),
-    largeRunsCase('The rules hold for huge logs, conflicts, appends and lags', 10, largeInputs),
+    largeRunsCase('The rules hold for huge logs, conflicts, appends and lags', 8, largeInputs),
   ],
 });
 
@@ -95,7 +95,7 @@ async function largeInputs(context: ScenarioContext, draws: Draws): Promise<void
   const logs = largeLogs(context, draws, draws.between(3, 5));
   const run = await ReplicationRun.startWith(context, draws, logs, draws.oneOf([300, 2 ** 20, 2 ** 20]));
   for (const _ of draws.steps('inputs', CLUSTER_STEPS, STRIDE)) {
-    if (draws.oneIn(30)) run.loseMany();
+    if (draws.oneIn(50)) run.loseMany();
     else run.stepInCluster();
   }
 }

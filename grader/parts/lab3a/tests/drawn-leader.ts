@@ -67,7 +67,7 @@ class DrawnLeader {
     const propose = (): unknown => node.propose(node.id, bytesOf('x'));
     if (this.target !== 0) return checkRefused('NotLeader', TRANSFER, `${this.describe()}. A proposal`, propose);
     checkAccepted('proposing a change', `${this.describe()}. A proposal`, propose);
-    node.proposeMany(this.draws, 3);
+    node.proposeMany(this.draws, 5);
     this.compare('It has appended entries', []);
   }
 
@@ -173,7 +173,7 @@ class DrawnLeader {
   /** A transfer ends after one to two election timeouts. */
   ticks(): void {
     const { node, draws } = this;
-    if (this.target === 0) node.leadForLong(draws, 4);
+    if (this.target === 0) node.leadForLong(draws, 6);
     for (let left = draws.between(1, 2 * ELECTION_TICKS); left > 0; left--) {
       node.tickInOffice();
       const ticks = ++this.transferTicks;

@@ -96,7 +96,7 @@ class DrawnInputs {
       () => (draws.oneIn(2) ? this.learnCommitted() : this.apply()),
       answer,
     ];
-    if (drawPadding(node.context, draws, 'long phases', 30) > 0) this.waitForLong();
+    if (drawPadding(node.context, draws, 'long phases', 60) > 0) this.waitForLong();
     const { term } = node.state;
     draws.oneOf([...common, ...ofSubject])();
     if (node.state.leader !== 0) this.leaders.set(node.state.term, node.state.leader);
@@ -153,7 +153,7 @@ class DrawnInputs {
         added === undefined
           ? entriesOf(draws.oneOf([[], [envelope.term]]), last.index + 1)
           : [changeEntry(envelope.term, last.index + 1, addNode(added))];
-      const drawCount = (): number => drawPadding(node.context, draws, 'entries of an append', 4);
+      const drawCount = (): number => drawPadding(node.context, draws, 'entries of an append', 8);
       const entries = entry === undefined ? [] : amongFillers(entry, drawCount).entries;
       const commitMin = added === undefined ? 0 : commitBeforeChange(node.state.log);
       node.receive(appendMessage(envelope, { ...last, entries, commit: Math.max(commit, commitMin) }), this.property);

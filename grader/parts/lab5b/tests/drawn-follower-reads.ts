@@ -51,7 +51,7 @@ export function checkDrawnReads(
     for (const _ of draws.steps('inputs of follower', STEPS)) {
       if (draws.oneIn(20)) follower.forgetLeader();
       else draws.oneOf(inputs)();
-      reads.askMany(drawPadding(context, draws, 'other reads', 60));
+      reads.askMany(drawPadding(context, draws, 'other reads', 150));
     }
   });
 }

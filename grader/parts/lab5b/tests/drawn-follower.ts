@@ -95,7 +95,7 @@ export class DrawnFollower {
     if (node.state.members.length === 0) return;
     const [envelope, last] = [this.fromLeader(), node.driver(node.id).node.lastEntry()];
     const entries = entriesOf(repeated(envelope.term, draws.between(1, 5)), last.index + 1);
-    const count = drawPadding(node.context, draws, 'entries of an append', 6);
+    const count = drawPadding(node.context, draws, 'entries of an append', 10);
     entries.push(...fillerEntries(envelope.term, last.index + entries.length + 1, count));
     const added = draws.oneIn(3) ? this.unused.pop() : undefined;
     if (added !== undefined) entries.push(changeEntry(envelope.term, last.index + entries.length + 1, addNode(added)));
@@ -144,7 +144,7 @@ export class DrawnFollower {
     const { node, draws, property } = this;
     const { role, term, log } = node.state;
     const envelope = this.fromLeader();
-    if (drawPadding(node.context, draws, 'long phases', 30) > 0) node.followForLong(draws, envelope);
+    if (drawPadding(node.context, draws, 'long phases', 50) > 0) node.followForLong(draws, envelope);
     const newlyCommitted = draws.below(3) + drawPadding(node.context, draws, 'committed entries', 3);
     const commit = Math.min(node.status(node.id).lastIndex, log.committed + newlyCommitted);
     const message = {

@@ -141,8 +141,8 @@ class DrawnLeader {
     ];
     if (node.state.config.changesMembers) inputs.push(() => (draws.oneIn(6) ? this.transfer() : this.changeMembers()));
     if (this.unanswered().length === 0 && draws.oneIn(15)) this.leadLaterTerm();
-    if (drawPadding(node.context, draws, 'long phases', 60) > 0) this.waitForLong();
-    if (this.unanswered().length < MANY) this.readMany(drawPadding(node.context, draws, 'other reads', 40));
+    if (drawPadding(node.context, draws, 'long phases', 200) > 0) this.waitForLong();
+    if (this.unanswered().length < MANY) this.readMany(drawPadding(node.context, draws, 'other reads', 150));
     draws.oneOf(inputs)();
     if (draws.oneIn(2)) node.flush();
   }
@@ -259,7 +259,7 @@ class DrawnLeader {
     const { node } = this;
     if (node.state.transferTarget !== 0) return this.tick();
     node.propose(node.id, bytesOf('x'));
-    node.proposeMany(this.draws, 8);
+    node.proposeMany(this.draws, 25);
     if (!this.draws.oneIn(3)) this.replicate();
   }
 

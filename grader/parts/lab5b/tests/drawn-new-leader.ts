@@ -88,8 +88,8 @@ class NewLeader {
   /** Gives the leader an input that does not commit an entry. */
   step(): void {
     const { node, draws } = this;
-    node.proposeMany(draws, 30);
-    node.leadForLong(draws, 30);
+    node.proposeMany(draws, 80);
+    node.leadForLong(draws, 60);
     draws.oneOf([
       () => this.read(),
       () => this.read(),
@@ -137,7 +137,7 @@ class NewLeader {
       this.call(`readIndex with ${describeContext({ context })}`, (raft) => raft.readIndex(context));
     else this.receive(makeMessage(MessageType.MsgReadIndex, node.id, { from, term: node.state.term, context }));
 
-    const others = Array.from({ length: drawPadding(node.context, this.draws, 'other reads', 20) }, () => ({
+    const others = Array.from({ length: drawPadding(node.context, this.draws, 'other reads', 40) }, () => ({
       from,
       context: bytesOf(`read ${++this.readCount}`),
     }));

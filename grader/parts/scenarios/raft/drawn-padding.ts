@@ -36,7 +36,7 @@ export function largeRunsCase(
 export function drawLogPadding(context: ScenarioContext, draws: Draws): number {
   const all = padding(context, 'more entries');
   if (all === 0) return 0;
-  return { none: 0, many: Math.min(all, MANY), all }[draws.weighted({ none: 2, many: 3, all: 1 })];
+  return { none: 0, many: Math.min(all, MANY), all }[draws.weighted({ none: 4, many: 5, all: 1 })];
 }
 
 /**
