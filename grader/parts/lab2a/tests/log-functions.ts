@@ -33,7 +33,7 @@ import { areSameEntries, copyEntries, printEntries as print, printPosition } fro
 const PROPERTY: Property = 'log';
 const LOG_CALLS = purpose('log functions');
 const CALLS = 250;
-const LARGE_CALLS = 60;
+const LARGE_CALLS = 70;
 /** In a long log, `termAt` is called for about this many indexes, and around both ends. */
 const TERMS_READ = 50;
 const CALL_WEIGHTS = { append: 3, maybeAppend: 6, commitTo: 2, advance: 2, compact: 1, reset: 1 };
@@ -81,8 +81,7 @@ function randomCalls(context: ScenarioContext, log: LogModule): void {
 
 /** As `randomCalls`, but any list of entries, and any distance between two indexes, may be large. */
 async function largeCalls(context: ScenarioContext, draws: Draws): Promise<void> {
-  const drawExtra = (): number => drawPadding(context, draws, 'entries of a call', 4);
-  const calls = new LogCalls(context, await loadLogModule(context), draws, drawExtra);
+  const calls = new LogCalls(context, await loadLogModule(context), draws, true);
   for (const _ of draws.steps('calls', LARGE_CALLS)) {
     calls.changeLog();
     calls.expectState();
@@ -109,7 +108,7 @@ class LogCalls {
     private readonly context: ScenarioContext,
     private readonly log: LogModule,
     private readonly draws: Draws,
-    private readonly drawExtra = (): number => 0,
+    private readonly isLarge = false,
   ) {
     this.model = new LogModel(logOrigin(context));
     this.state = this.model.state();
@@ -127,6 +126,10 @@ class LogCalls {
 
   private draw(bound: number): number {
     return this.draws.below(bound);
+  }
+
+  private drawExtra(): number {
+    return this.isLarge ? drawPadding(this.context, this.draws, 'entries of a call', 4) : 0;
   }
 
   /** Draws the index and term of another node's entry. */
@@ -150,7 +153,11 @@ class LogCalls {
     const kind = this.draws.weighted({ recent: 14, delayed: 1, first: 1 });
     if (kind === 'first') return origin.index;
     if (kind === 'delayed') return this.draws.between(origin.index, snapshotIndex);
-    return this.draws.between(Math.max(origin.index, snapshotIndex - 3), lastIndex + 3);
+    const anywhere = this.draws.between(Math.max(origin.index, snapshotIndex - 3), lastIndex + 3);
+    if (!this.isLarge) return anywhere;
+    // In a long log, chance alone would seldom meet the places where conflicts begin.
+    const { committed, stable } = this.model;
+    return this.draws.oneOf([anywhere, committed, Math.max(committed, stable - 2), lastIndex]);
   }
 
   changeLog(): void {
@@ -237,6 +244,11 @@ class LogCalls {
   private advance(): void {
     const { model, state } = this;
     this.begin('advance');
+    // A slow host persists entries long before it applies them.
+    if (this.isLarge && this.draws.oneIn(2)) {
+      state.stable = model.stable = model.lastIndex;
+      return;
+    }
     state.applied = model.applied = this.draws.oneIn(2)
       ? model.committed
       : model.applied + this.draw(model.committed - model.applied + 1);

@@ -44,7 +44,10 @@ export async function randomReadies(context: ScenarioContext): Promise<void> {
 export async function largeReadies(context: ScenarioContext, draws: Draws): Promise<void> {
   const run = new ReadyRun(context, draws, await loadCode(context));
   run.isLarge = true;
-  for (const _ of draws.steps('inputs', STEPS / 2, STRIDE)) run.step();
+  for (const _ of draws.steps('inputs', STEPS / 2, STRIDE)) {
+    if (draws.oneIn(12)) run.voteInOwnTerm();
+    else run.step();
+  }
 }
 
 /** The node's members lack itself and its leader. A new node has none, and no log until a snapshot arrives. */
@@ -165,6 +168,22 @@ class ReadyRun {
     this.inputs.push(`a vote request of node ${from} in term ${term}, whose log ends with ${end.index}@${end.logTerm}`);
     node.step(MessageType.MsgRequestVote, from, { term, ...end });
     model.unanswered++;
+  }
+
+  /** The node learns a term from a response, and votes in it one ready later. So only its vote is new. */
+  voteInOwnTerm(): void {
+    const { model, node } = this;
+    const term = node.status.term + 1;
+    this.inputs.push(`a response of term ${term}`);
+    node.step(MessageType.MsgHeartbeatResponse, 2, { term });
+    if (this.handedOut !== undefined) this.advance(this.handedOut);
+    this.takeReady();
+    if (this.draws.oneIn(2)) this.advance(this.handedOut!);
+    this.inputs.push(`a vote request of node 2 in term ${term}`);
+    node.step(MessageType.MsgRequestVote, 2, { term, index: model.lastIndex, logTerm: model.lastTerm });
+    model.unanswered++;
+    if (this.handedOut !== undefined) this.advance(this.handedOut);
+    this.takeReady();
   }
 
   private compact(): void {

@@ -37,6 +37,9 @@ const CLUSTER_STEPS = 150;
 /** The number of random choices that are reserved for each step. */
 const STRIDE = 16;
 const STEP_WEIGHTS = { propose: 1, tick: 2, lose: 1, duplicate: 1, deliver: 7 };
+const LARGE_WEIGHTS = { stepInCluster: 100, tick: 20, deliverOld: 20, leaveBehind: 2, loseMany: 1 };
+const CATCH_UP_MESSAGES = 40;
+const REPLICATION_TYPES = [MessageType.MsgAppend, MessageType.MsgAppendResponse, MessageType.MsgHeartbeat];
 /** A few entries fit into an append, with or without the prefix of their data. */
 const BATCH_BYTES = { ...APPEND_BYTES, default: 12, values: [100, 700] };
 
@@ -90,14 +93,11 @@ async function clusterInputs(context: ScenarioContext): Promise<void> {
   for (const _ of draws.steps('inputs', CLUSTER_STEPS, STRIDE)) run.stepInCluster();
 }
 
-/** As `clusterInputs`, with long logs. Now and then, many proposals or ticks pass whose messages are lost. */
+/** As `clusterInputs`, with long logs. Followers fall far behind, and old messages arrive very late. */
 async function largeInputs(context: ScenarioContext, draws: Draws): Promise<void> {
   const logs = largeLogs(context, draws, draws.between(3, 5));
   const run = await ReplicationRun.startWith(context, draws, logs, draws.oneOf([300, 2 ** 20, 2 ** 20]));
-  for (const _ of draws.steps('inputs', CLUSTER_STEPS, STRIDE)) {
-    if (draws.oneIn(50)) run.loseMany();
-    else run.stepInCluster();
-  }
+  for (const _ of draws.steps('inputs', CLUSTER_STEPS, STRIDE)) run[draws.weighted(LARGE_WEIGHTS)]();
 }
 
 /** lab3a does this when a node becomes leader. It must not hold back ordinary proposals. */
@@ -204,10 +204,9 @@ class ReplicationRun extends ReplicationChecks {
   }
 
   /** The ticks are whole heartbeat intervals, so the model need not count them. */
-  loseMany(): void {
+  loseMany(proposes = this.draws.oneIn(2)): void {
     const { group, leader } = this;
     const count = padding(group.context, 'lost inputs', MANY);
-    const proposes = !this.draws.oneIn(3);
     const what = `${quantity(count, proposes ? 'proposal' : 'heartbeat interval')}, whose messages are lost`;
     this.inputs.push(what);
     group.repeatUnheard(leader.id, what, proposes ? count : count * group.heartbeatTicks, (node) => {
@@ -216,6 +215,24 @@ class ReplicationRun extends ReplicationChecks {
       node.propose(Uint8Array.of(1));
     });
     this.expectLeader([]);
+  }
+
+  /** Many entries are proposed, and all followers but one get them. */
+  leaveBehind(): void {
+    const { group, leader } = this;
+    const behind = this.draws.oneOf([...this.followers.keys()]);
+    this.loseMany(true);
+    for (let left = group.heartbeatTicks; left > 0; left--) this.tick();
+    for (let left = CATCH_UP_MESSAGES; left > 0 && group.inFlight.length > 0; left--) {
+      const { message } = group.inFlight.shift()!;
+      if (message.to !== behind && leader.commit < leader.lastIndex) this.deliver(message);
+    }
+  }
+
+  deliverOld(): void {
+    const { group, leader } = this;
+    const old = group.sent.filter(({ term, msgType }) => term === leader.term && REPLICATION_TYPES.includes(msgType));
+    if (old.length > 0) this.deliver(this.draws.oneOf(old));
   }
 
   /** The hosts are often behind, so a step lets only one of them apply entries. */
@@ -297,7 +314,7 @@ class ReplicationRun extends ReplicationChecks {
     this.expectLeader(sent);
   }
 
-  private tick(): void {
+  tick(): void {
     this.inputs.push('a tick of the leader');
     this.ticks++;
     const sent = this.sentBy(() => this.group.tick(this.leader.id));

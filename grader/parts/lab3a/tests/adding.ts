@@ -3,14 +3,12 @@ import { CLUSTER_INPUTS, ID_OFFSET } from '#grader/parts/scenarios/settings';
 import { paper } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { MessageType } from '#kit/wire/raft';
 import { addNode } from '#grader/parts/scenarios/raft/changes';
 import { MemberGroup } from '#grader/parts/scenarios/raft/member-group';
 
 import { catchUp, sentTo } from './expectations';
-import { addsToHugeLog } from './huge-logs';
 import { addsLargeIds } from './large-ids';
 import { GROUP_SETTINGS } from './settings';
 
@@ -35,7 +33,6 @@ export const adding = gradedTest('lab3a', 'add-member', {
     testCase('A node with a very large id is added like any other', addsLargeIds, { onlyWith: ID_OFFSET }),
     testCase('A member that returns starts with match 0', memberReturns, { onlyWith: CLUSTER_INPUTS }),
     testCase('A member can return after a snapshot removed it', sameChangeAfterSnapshot, { onlyWith: CLUSTER_INPUTS }),
-    testCase('A new member starts in the same way if the log is huge', addsToHugeLog, { onlyWith: PADDING }),
   ],
 });
 

@@ -50,7 +50,8 @@ class DrawnFollower {
     const drawCount = (): number => drawPadding(node.context, draws, 'entries of an append', 5);
     if (draws.oneIn(2)) {
       const entries = fillerEntries(envelope.term, last.index + 1, 1 + drawCount());
-      return void node.receive(appendMessage(envelope, { ...last, entries }), PROPERTY);
+      node.receive(appendMessage(envelope, { ...last, entries }), PROPERTY);
+      return;
     }
     const { members } = configurations.at(-1)!;
     const id = draws.oneIn(3) ? node.id : draws.oneOf(NODE_IDS.filter((each) => each !== this.leader));

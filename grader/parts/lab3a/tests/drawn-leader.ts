@@ -33,7 +33,9 @@ export async function inputsOfLeader(context: ScenarioContext, draws: Draws): Pr
   const ticks = { electionTicks: ELECTION_TICKS, heartbeatTicks: 1 };
   const config = { ...ticks, id: members[0]!, members, changesMembers: true, checkQuorum: true };
   const leader = new DrawnLeader(await NodeAmongFakes.of(context, config, storage), draws, { index, change });
-  for (const _ of draws.steps('inputs of leader', STEPS)) if (leader.leads()) await leader[draws.weighted(WEIGHTS)]();
+  // With a slow host, a backlog lasts for many inputs.
+  const weights = draws.oneOf([WEIGHTS, { ...WEIGHTS, apply: 1 }]);
+  for (const _ of draws.steps('inputs of leader', STEPS)) if (leader.leads()) await leader[draws.weighted(weights)]();
 }
 
 class DrawnLeader {
@@ -174,7 +176,7 @@ class DrawnLeader {
   ticks(): void {
     const { node, draws } = this;
     if (this.target === 0) node.leadForLong(draws, 6);
-    for (let left = draws.between(1, 2 * ELECTION_TICKS); left > 0; left--) {
+    for (let left = draws.oneOf([1, ELECTION_TICKS - 1, 2 * ELECTION_TICKS]); left > 0; left--) {
       node.tickInOffice();
       const ticks = ++this.transferTicks;
       if (ticks >= 2 * ELECTION_TICKS || (ticks >= ELECTION_TICKS && node.state.transferTarget === 0)) this.target = 0;

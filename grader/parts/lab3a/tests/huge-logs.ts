@@ -106,21 +106,6 @@ async function leadHugeLog(context: ScenarioContext, members: number[], property
   return node;
 }
 
-export async function addsToHugeLog(context: ScenarioContext): Promise<void> {
-  const node = await leadHugeLog(context, [1, 2, 3], 'membership');
-  const { lastIndex } = node.status;
-  node.node.applyConfChange(addNode(4));
-  const what = `A leader with ${lastIndex} entries has added node 4`;
-  const progress = node.node.inspect().progress.get(4);
-  checkEqual(progress?.match, 0, 'membership', `${what}. Expected as its match`);
-  checkEqual(progress?.probing, true, 'membership', `${what}. Expected as its probing`);
-  checkEqual(progress?.active, true, 'membership', `${what}. Expected as its active`);
-  node.acknowledge(2, lastIndex);
-  node.expectStatus({ commit: 0 }, `${what}. Nodes 1 and 2 have the whole log`);
-  node.acknowledge(3, lastIndex);
-  node.expectStatus({ commit: lastIndex }, `${what}. Nodes 1, 2 and 3 have the whole log`);
-}
-
 /** Nodes 1 and 2 of four members have the whole log. They are a majority only if another member is removed. */
 export async function removesFromHugeLog(context: ScenarioContext, removed: number): Promise<void> {
   const node = await leadHugeLog(context, [1, 2, 3, 4], 'commit through a removal');

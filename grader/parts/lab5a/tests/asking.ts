@@ -158,9 +158,12 @@ async function asksAgain(context: ScenarioContext): Promise<void> {
 
 /** A candidate whose votes were lost starts again with a pre-vote. */
 async function candidateAsksAgain(context: ScenarioContext): Promise<void> {
-  const group = await PreVoteGroup.start(context, { size: 3 });
+  const group = await PreVoteGroup.start(context, { size: 3, random: (bound) => bound - 1 });
   group.becomeCandidate(1);
-  const { term } = group.status(1);
+  const { term, electionTimeout } = group.driver(1).node.inspect();
+  group.tick(1, electionTimeout - 1);
+  const early = `Node 1 has been a candidate for ${electionTimeout - 1} of the ${electionTimeout} ticks of its timeout`;
+  group.expect(1, { role: 'candidate', term }, PROPERTY, early);
   const sent = group.tickUntilItSends(1);
   const what = `Node 1, a candidate in term ${term}, got no votes for an election timeout`;
   group.expect(1, { role: 'follower', term, vote: 1 }, PROPERTY, what, () => ({

@@ -6,7 +6,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
 
 import { PreVoteGroup } from './pre-vote-group';
-import { ROLES, checkTermsInRole } from './terms-in-every-role';
+import { SITUATIONS, checkTermsInRole } from './terms-in-every-role';
 
 const PROPERTY = 'lower terms';
 const WITHIN_TICKS = 40 * ELECTION_TICKS;
@@ -20,7 +20,7 @@ export const otherTerms = gradedTest('lab5a', 'nodes-in-other-terms', {
   docsAnchor: 'nodes-in-other-terms',
   async run(context) {
     for (const part of [shortLogInLaterTerm, eachInItsTerm, leaderInEarlierTerm]) await context.part(part);
-    for (const role of ROLES) await context.part(() => checkTermsInRole(context, role));
+    for (const situation of SITUATIONS) await context.part(() => checkTermsInRole(context, situation));
   },
 });
 

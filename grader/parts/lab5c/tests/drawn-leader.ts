@@ -105,7 +105,7 @@ class JointLeader {
   static async start(context: ScenarioContext, draws: Draws, confState: ConfStateV2): Promise<JointLeader> {
     const storage = storageWithConfiguration(ConfStateV2.fromPartial(confState));
     storage.append(entriesOf([START.term, START.term], START.index + 1));
-    storage.append(fillerEntries(START.term, START.index + 3, drawLogPadding(context, draws)));
+    storage.append(fillerEntries(START.term, START.index + 3, drawLogPadding(context, draws, 4)));
     const config = {
       ...JOINT_CONFIG,
       id: draws.oneOf(votersOf(confState)),
@@ -180,7 +180,7 @@ class JointLeader {
     if (this.node.state.transferTarget !== 0) return;
     this.lastIndex = this.node.propose(this.node.id, bytesOf('x')).index;
     this.compare(`proposed entry ${this.lastIndex}`);
-    this.node.proposeMany(this.draws, 8);
+    this.node.proposeMany(this.draws, 16);
     this.lastIndex = this.node.status(this.node.id).lastIndex;
   }
 
@@ -204,7 +204,7 @@ class JointLeader {
     const { node } = this;
     for (const from of node.peers) node.step(node.id, heartbeatResponse({ from, to: node.id, term: node.state.term }));
     node.tick(node.id);
-    node.leadForLong(this.draws, 12);
+    node.leadForLong(this.draws, 20);
     this.compare('ticked');
   }
 

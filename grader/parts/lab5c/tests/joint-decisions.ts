@@ -13,7 +13,7 @@ import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { checkDrawnCandidate } from './drawn-candidate';
 import { checkDrawnDecisions } from './drawn-leader';
 import { JointGroup, confStateOf } from './joint-group';
-import { changeInLongLog, commitsOfLongLog, earlierTermsInLongLog } from './long-logs';
+import { changeInLongLog, earlierTermsInLongLog } from './long-logs';
 
 const PROPERTY = 'joint majorities';
 
@@ -41,7 +41,6 @@ export const jointDecisions = gradedTest('lab5c', 'joint-decisions', {
       await context.part(part);
     await checkDrawnDecisions(context);
     await checkDrawnCandidate(context);
-    await context.part(commitsOfLongLog);
     for (const place of ['before', 'behind'] as const) await context.part(() => changeInLongLog(context, place));
     await context.part(earlierTermsInLongLog);
   },

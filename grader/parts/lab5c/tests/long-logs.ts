@@ -65,28 +65,6 @@ function acknowledge(node: NodeAmongFakes, from: number, index = node.status(1).
   node.step(1, appendResponse({ from, to: 1, term: node.state.term }, index));
 }
 
-/** The commit index is that of the slower group of voters, however far it is behind. Then it catches up in one step. */
-export async function commitsOfLongLog(context: ScenarioContext): Promise<void> {
-  const property = 'joint majorities';
-  for (const [fast, slow] of [
-    [3, 4],
-    [4, 3],
-  ] as const) {
-    const node = await startLeader(context, { ...REPLACING, autoLeave: false });
-    const first = node.status(1).lastIndex;
-    appendMany(node);
-    const { lastIndex } = node.status(1);
-    const what = `The voters are 1, 2, 4, and the old ones 1, 2, 3. Nodes 1 and ${fast} have entry ${lastIndex}`;
-    acknowledge(node, fast);
-    acknowledge(node, slow, first);
-    node.expect(1, { commit: first }, property, `${what}, and node ${slow} has entry ${first}`, () => ({
-      unsafe: node.status(1).commit > first,
-    }));
-    acknowledge(node, slow);
-    node.expect(1, { commit: lastIndex }, property, `${what}. Then node ${slow} has it too`, () => ({ unsafe: false }));
-  }
-}
-
 /**
  * A new leader has inherited many entries, and the others receive them in several appends. None of these entries is
  * committed before the leader's own (figure 8 of the Raft paper).

@@ -32,11 +32,14 @@ export function largeRunsCase(
   return testCase(title, largeRuns, { isPart: false });
 }
 
-/** The number of further entries in one section of a stored log. The real size is rare, because of its time. */
-export function drawLogPadding(context: ScenarioContext, draws: Draws): number {
+/**
+ * The number of further entries in one section of a stored log.
+ * @param realWeight the weight of the real size, against 9 for the others. It is low by default, because of the time
+ */
+export function drawLogPadding(context: ScenarioContext, draws: Draws, realWeight = 1): number {
   const all = padding(context, 'more entries');
   if (all === 0) return 0;
-  return { none: 0, many: Math.min(all, MANY), all }[draws.weighted({ none: 4, many: 5, all: 1 })];
+  return { none: 0, many: Math.min(all, MANY), all }[draws.weighted({ none: 4, many: 5, all: realWeight })];
 }
 
 /**

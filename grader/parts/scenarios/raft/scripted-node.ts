@@ -150,8 +150,10 @@ export class ScriptedNode extends RaftDriver {
     this.node.campaign();
     this.skipOwnPreVote();
     for (let round = 0; round < VOTE_ROUNDS_MAX && this.status.role !== role; round++)
-      for (const { msgType, to, term } of this.node.takeMessages())
+      for (const { msgType, to, term, context } of this.node.takeMessages()) {
+        if (msgType === MessageType.MsgPreVote) this.step(MessageType.MsgPreVoteResp, to, { term, context });
         if (msgType === MessageType.MsgRequestVote) this.step(MessageType.MsgRequestVoteResponse, to, { term });
+      }
   }
 
   /** A solution of lab2a may have a pre-vote of its own, whose responses the test cannot fake. */
