@@ -144,7 +144,7 @@ export class DrawnFollower {
     const { node, draws, property } = this;
     const { role, term, log } = node.state;
     const envelope = this.fromLeader();
-    if (drawPadding(node.context, draws, 'long phases', 50) > 0) node.followForLong(draws, envelope);
+    if (this.isMember() && drawPadding(node.context, draws, 'long phases', 50) > 0) node.followForLong(draws, envelope);
     const newlyCommitted = draws.below(3) + drawPadding(node.context, draws, 'committed entries', 3);
     const commit = Math.min(node.status(node.id).lastIndex, log.committed + newlyCommitted);
     const message = {
