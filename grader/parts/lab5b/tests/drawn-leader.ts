@@ -189,8 +189,11 @@ class DrawnLeader {
     }
   }
 
+  /** Its context is not valid UTF-8, so all these contexts are equal as texts. */
   private newRead(from: number): Read {
-    return { from, context: bytesOf(`other read ${++this.otherReads}`), indexMin: this.node.state.log.committed };
+    const number = ++this.otherReads;
+    const context = Uint8Array.of(18, 12, 6, 0).map((shift) => 0x80 + ((number >> shift) % 64));
+    return { from, context, indexMin: this.node.state.log.committed };
   }
 
   /** Many ticks pass, which change nothing. Or, if no read waits, all members answer many rounds. */
