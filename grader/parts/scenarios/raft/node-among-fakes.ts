@@ -30,7 +30,10 @@ export const NODE_IDS: readonly number[] = [1, 2, 3, 5, 9, 10, 11, 20, 33, 100];
 export const STRANGER = 7;
 
 const LISTED_MAX = 16;
-const SEARCHED_ENTRIES_MAX = 100_000;
+
+/** Limits of the repetitions times the length of the log. Even the reference searches a follower's log at each tick. */
+const LEADER_WORK_MAX = 3_000_000;
+const FOLLOWER_WORK_MAX = 100_000;
 
 /** `MANY` proposals of this size have more than 1 MiB. */
 const PROPOSAL_BYTES = 1_000;
@@ -123,14 +126,14 @@ export class NodeAmongFakes extends ScriptedGroup {
 
   /** In one of `oneIn` calls of a padded run, a leader gets many proposals. */
   proposeMany(draws: Draws, oneIn: number): void {
-    const count = drawPadding(this.context, draws, 'proposals', oneIn);
+    const count = this.drawRepetitions(draws, 'proposals', oneIn);
     const data = new Uint8Array(count === 0 ? 0 : PROPOSAL_BYTES);
     this.repeatUnheard(this.id, quantity(count, 'more proposal'), count, (node) => node.propose(data));
   }
 
   /** In one of `oneIn` calls of a padded run, a leader stays in office for many ticks, but its messages are lost. */
   leadForLong(draws: Draws, oneIn: number): void {
-    const ticks = drawPadding(this.context, draws, 'ticks in office', oneIn);
+    const ticks = this.drawRepetitions(draws, 'ticks in office', oneIn);
     this.repeatUnheard(this.id, `${quantity(ticks, 'tick')}, while all members respond`, ticks, (node) => {
       tickInOffice(node);
       passQuorumCheck(node);
@@ -139,7 +142,7 @@ export class NodeAmongFakes extends ScriptedGroup {
 
   /** In a padded run, the node follows a leader for many ticks. */
   followForLong(draws: Draws, leader: Envelope): void {
-    const ticks = this.drawDuration(draws, 'ticks as a follower');
+    const ticks = this.drawRepetitions(draws, 'ticks as a follower');
     this.repeatUnheard(this.id, `${quantity(ticks, 'heartbeat')} of node ${leader.from}, with ticks`, ticks, (node) => {
       node.step(heartbeat(leader));
       node.tick();
@@ -148,17 +151,18 @@ export class NodeAmongFakes extends ScriptedGroup {
 
   /** In a padded run, many election timeouts of a node that does not lead elapse without any response. */
   timeOutOften(draws: Draws): void {
-    const timeouts = this.drawDuration(draws, 'timeouts');
+    const timeouts = this.drawRepetitions(draws, 'timeouts');
     this.repeatUnheard(this.id, `${quantity(timeouts, 'election timeout')} without a response`, timeouts, (node) => {
       const { electionElapsed, electionTimeout } = node.inspect();
       for (let tick = electionElapsed; tick < electionTimeout; tick++) node.tick();
     });
   }
 
-  /** A node that does not lead may search its log at each tick, so its phases are shorter if its log is long. */
-  private drawDuration(draws: Draws, name: string): number {
-    const affordable = Math.ceil(SEARCHED_ENTRIES_MAX / this.state.log.entries.length);
-    return Math.min(affordable, drawPadding(this.context, draws, name, 1));
+  /** Plain code may search or copy the log at each input, so a long log gets fewer repetitions. */
+  private drawRepetitions(draws: Draws, name: string, oneIn = 1): number {
+    const { role, log } = this.state;
+    const affordable = Math.ceil((role === 'leader' ? LEADER_WORK_MAX : FOLLOWER_WORK_MAX) / log.entries.length);
+    return Math.min(affordable, drawPadding(this.context, draws, name, oneIn));
   }
 }
 
