@@ -8,7 +8,7 @@ import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { RaftStatus } from '#kit/raft/state';
-import { heartbeatResponse, storageWith, vote } from '#grader/parts/scenarios/raft/fake-messages';
+import { heartbeatResponse, storageWith } from '#grader/parts/scenarios/raft/fake-messages';
 import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 import { quantity } from '#kit/quantity';
 

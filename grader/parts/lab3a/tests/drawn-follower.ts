@@ -2,7 +2,7 @@
  * Goal: a node that does not lead follows the changes, and campaigns only when it may, whatever its log is. Method: it
  * gets random entries, commit indexes, ticks and requests. After each input it is compared with a model.
  */
-import { type Draws } from '#grader/parts/scenarios/draws';
+import type { Draws } from '#grader/parts/scenarios/draws';
 import { addNode, removeNode } from '#grader/parts/scenarios/raft/changes';
 import { amongFillers, drawPadding, fillerEntries } from '#grader/parts/scenarios/raft/drawn-padding';
 import { changeEntry, commitBeforeChange, drawStorage } from '#grader/parts/scenarios/raft/drawn-storage';

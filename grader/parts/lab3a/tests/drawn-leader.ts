@@ -2,7 +2,7 @@
  * Goal: the rules of changes and transfers hold for any leader, however far its log is ahead of its commit index, its
  * host and its followers. Method: it gets random inputs, and is compared with a model after each of them.
  */
-import { type Draws } from '#grader/parts/scenarios/draws';
+import type { Draws } from '#grader/parts/scenarios/draws';
 import { addNode, removeNode } from '#grader/parts/scenarios/raft/changes';
 import { amongFillers, drawLogPadding } from '#grader/parts/scenarios/raft/drawn-padding';
 import { changeEntry, drawStorage } from '#grader/parts/scenarios/raft/drawn-storage';
