@@ -26,8 +26,12 @@ export function largeRunsCase(
 ): TestCase {
   const inputs = purpose(`large runs: ${run.name}`);
   const largeRuns = async (context: ScenarioContext): Promise<void> => {
-    if (context.setting(PADDING) === PADDING_MAX)
-      await drawnRuns(context, inputs, runs, (draws) => run(context, draws));
+    const amount = context.setting(PADDING);
+    if (amount === 0) return;
+    // Shrinking selects one part, and then lowers the padding. We notice that because it skips this empty part.
+    let isShrunk = true;
+    await context.part(() => void (isShrunk = false));
+    if (isShrunk || amount === PADDING_MAX) await drawnRuns(context, inputs, runs, (draws) => run(context, draws));
   };
   return testCase(title, largeRuns, { isPart: false });
 }
