@@ -3,7 +3,7 @@ import { printObject } from '#harness/scenario/print-object';
 import { bytesOf } from '#kit/bytes';
 import { adminCommand, encodeCommand } from '#kit/store/command';
 import { AdminCmdType } from '#kit/wire/raft-command';
-import { APPLIED_STATE, expectIndex } from '#grader/parts/scenarios/store/applied-state';
+import { APPLIED_STATE, expectAppliedUpTo, expectIndex } from '#grader/parts/scenarios/store/applied-state';
 import { COMPACT, header, putOperation, writeRequest } from '#grader/parts/scenarios/store/commands';
 import { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
 import { readRegion } from '#grader/parts/scenarios/store/read-disk';
@@ -27,15 +27,7 @@ export async function applyAdminEntries(store: ScriptedStore): Promise<void> {
       APPLIED_STATE,
       () => `Entry 3 has an admin request. Expected a call of applyAdmin with it, found entry ${entry.index}.`,
     );
-    // You may set the applied index just before or just after you run the entry's command.
-    const { appliedIndex } = peer.applyState;
-    check(
-      appliedIndex === 2 || appliedIndex === 3,
-      APPLIED_STATE,
-      () =>
-        `applyAdmin was called for entry 3. Expected the applied index 2 or 3 in \`applyState\` of the peer ` +
-        `then, found ${appliedIndex}.`,
-    );
+    expectAppliedUpTo(peer, entry.index);
     check(
       adminRequest?.compactLog?.compactIndex === 1,
       APPLIED_STATE,

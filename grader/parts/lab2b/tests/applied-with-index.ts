@@ -23,7 +23,8 @@ import { alwaysUnsafe } from '#harness/verdict/cause';
 import { applyAdminEntries } from './admin-entries';
 import { appliesExtremeKeys, decidesDistantNumbers } from './extreme-values';
 import { appliesLargeValue, appliesPaddedCommand } from './long-commands';
-import { followerAppliesLongReady, leaderAppliesLongReady } from './long-readies';
+import { followerAppliesLongReady } from './long-readies';
+import { handlesLongEvents } from './mixed-rounds';
 import {
   afterWriteInOrder,
   afterWriteOnFollower,
@@ -75,7 +76,7 @@ export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
     testCase('Extreme keys are applied, and too long ones refused', appliesExtremeKeys, { onlyWith: EXTREME_KEYS }),
     testCase('A follower applies a long ready by the same rules as a short one', followerAppliesLongReady, PADDED),
     testCase('A command of up to 16 MiB is proposed and applied like any other', appliesLargeValue, PADDED),
-    testCase('A leader answers the commands of a long ready in order', leaderAppliesLongReady, PADDED),
+    testCase('Every rule of a round also holds for long logs, readies and commands', handlesLongEvents, PADDED),
     testCase('The requests of a long command take effect in order', appliesPaddedCommand, PADDED),
   ],
 });

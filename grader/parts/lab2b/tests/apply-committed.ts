@@ -1,6 +1,6 @@
 /** The early check of `applyCommitted`. No proposal waits in it, so the function need not answer clients yet. */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { APPLIED_STATE, expectIndex, expectNoReaders } from '#grader/parts/scenarios/store/applied-state';
+import { APPLIED_STATE, expectAppliedUpTo, expectIndex, expectNoReaders } from '#grader/parts/scenarios/store/applied-state';
 import {
   COMPACT,
   addressedTo,
@@ -93,14 +93,7 @@ async function appliesAdmin(store: ScriptedStore): Promise<void> {
   await commit(store, peer, writeRequest(before), adminCommand(header(), COMPACT), writeRequest(after));
   peer.onAdmin = ({ index }, _, batch) => {
     steps.push(`applyAdmin for entry ${index}`);
-    const { appliedIndex } = peer.applyState;
-    check(
-      appliedIndex === index - 1 || appliedIndex === index,
-      APPLIED_STATE,
-      () =>
-        `applyAdmin was called for entry ${index}. Expected the applied index ${index - 1} or ${index} in ` +
-        `\`applyState\` of the peer then, found ${appliedIndex}.`,
-    );
+    expectAppliedUpTo(peer, index);
     batch.push(...ofAdmin);
     peer.applyState = { ...peer.applyState, truncatedIndex: 1, truncatedTerm: 1 };
     return { response: COMPACTED, afterWrite: () => void steps.push(finished) };

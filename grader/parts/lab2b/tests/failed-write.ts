@@ -15,7 +15,7 @@ import { ScriptedStore } from '#grader/parts/scenarios/store/scripted-store';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 
 import { largeValue } from './field-case';
-import { failsInLongRound } from './long-waits';
+import { failsInLongRound } from './mixed-rounds';
 
 const PROPERTY = 'number of writes';
 

@@ -14,16 +14,14 @@ import {
   rewrittenData,
 } from '#grader/parts/scenarios/store/padded-writes';
 import { ScriptedStore } from '#grader/parts/scenarios/store/scripted-store';
-import { check, checkAccepted, checkEqual, checkRefused } from '#harness/scenario/check';
+import { checkAccepted, checkEqual, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { among, padding } from '#harness/scenario/padding';
-import type { WriteOperation } from '#kit/engine';
 import { MAX_BATCH_BYTES, MAX_KEY_BYTES } from '#kit/limits';
 import { quantity } from '#kit/quantity';
 import { encodeCommand } from '#kit/store/command';
-import { CmdType } from '#kit/wire/raft-command';
 
-import { handleAtOnce, proposeDirectly } from './one-round';
+import { expectResponses, handleAtOnce, proposeDirectly } from './one-round';
 
 const INVALID = [
   ['UnknownColumnFamily', 'a put to the family "raft"', putOperation('k', 'v', 'raft')],
@@ -63,20 +61,6 @@ export async function appliesPaddedCommand(context: ScenarioContext): Promise<vo
   checkSameData(store.disk.tree, expected, APPLIED_STATE, `${what}, of which some change the same keys`);
   callback.expectDone('its entry is committed and applied');
   expectResponses(callback, batch);
-}
-
-function expectResponses({ last, what }: FakeCallback, batch: readonly WriteOperation[]): void {
-  const { responses } = last!.response;
-  checkEqual(responses.length, batch.length, 'complete answers', `${what}. Expected as the number of responses`);
-  const wrong = batch.findIndex(({ type }, i) => {
-    const response = responses[i]!;
-    return response.cmdType !== (type === 'put' ? CmdType.Put : CmdType.Delete) || response[type] === undefined;
-  });
-  check(
-    wrong === -1,
-    'complete answers',
-    () => `${what}. Request ${wrong + 1} is a ${batch[wrong]!.type}. Expected a response of that type, found another.`,
-  );
 }
 
 /** The value grows with the padding, up to the largest size that a region replicates. */

@@ -7,20 +7,16 @@ import { MIB, largeEntry } from '#grader/parts/scenarios/store/extreme-data';
 import { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
 import { inAllPlaces } from '#grader/parts/scenarios/store/padded-writes';
-import { changesData } from '#grader/parts/scenarios/store/recorded-engine';
 import { ScriptedStore } from '#grader/parts/scenarios/store/scripted-store';
-import { equalValues } from '#harness/checkers/difference';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { TypeKVError } from '#kit/errors';
 import { quantity } from '#kit/quantity';
-import { describeMessage, makeEntry, makeMessage } from '#kit/raft/message';
-import { encodeCommand } from '#kit/store/command';
+import { makeEntry, makeMessage } from '#kit/raft/message';
 import { type Message, MessageType } from '#kit/wire/raft';
 
-import { expectLog, handleAtOnce, proposeDirectly } from './one-round';
+import { expectLog, expectSentInOrder, handleAtOnce, proposeDirectly } from './one-round';
 
 /**
  * A leader without a majority collects proposals, which replace a short log on its disk. The next leader keeps the
@@ -116,36 +112,5 @@ export async function sendsManyMessages(context: ScenarioContext): Promise<void>
   const early = (): string => `${what}. Expected no message before the entry is durable, found one.`;
   peer.onSend = () => check(isDurable, 'durable before sent', early, alwaysUnsafe);
   await handleAtOnce(store, peer, what);
-  checkEqual(peer.sent.length, messages.length, 'group commit', `${what}. Expected as the number of sent messages`);
-  const wrong = messages.findIndex((queued, i) => queued !== peer.sent[i] && !equalValues(queued, peer.sent[i]));
-  check(
-    wrong === -1,
-    'group commit',
-    () =>
-      `${what}. Expected as message ${wrong + 1}: ${describeMessage(messages[wrong]!)}. ` +
-      `Found: ${describeMessage(peer.sent[wrong]!)}.`,
-  );
-}
-
-/** A solution could take the size of a batch for the reason of its failure, and write it again in pieces. */
-export async function failsInLongRound(context: ScenarioContext, write: 'persists' | 'applies'): Promise<void> {
-  const [store, peer] = [await ScriptedStore.start(context), new FakePeer(1)];
-  const command = writeRequest(deleteOperation('k'));
-  const callback = store.propose(peer, command, 'The first delete', 'write failed');
-  const count = padding(context, 'entries of a failed write', MANY);
-  const data = encodeCommand(command);
-  for (let i = 0; i < count; i++) peer.raft.append(data);
-  peer.raft.commit();
-  const error = new TypeKVError('DiskError', 'injected by the test');
-  let failedAt = 0;
-  store.engine.fail(error, (written) => {
-    if (failedAt > 0 || !(write === 'persists' ? written.sync : changesData(written))) return false;
-    failedAt = store.engine.writes.length;
-    return true;
-  });
-  await store.expectFailure(error, peer);
-  const what = `the write that ${write} ${count + 1} entries failed`;
-  const later = store.engine.writes.length - failedAt;
-  checkEqual(later, 0, 'write failed', `Once, ${what}. Expected as the number of later writes`);
-  callback.expectNothingYet(what, 'done');
+  expectSentInOrder(peer.sent, messages, what);
 }

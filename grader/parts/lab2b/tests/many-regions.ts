@@ -1,5 +1,6 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
+import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY } from '#harness/scenario/padding';
@@ -19,10 +20,12 @@ import { changesData } from '#grader/parts/scenarios/store/recorded-engine';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 
-import { handlesMixedRounds } from './mixed-rounds';
+import { handlesCrowdedRounds, handlesManyRounds, handlesMixedRounds } from './mixed-rounds';
 
 const PROPERTY = 'group commit';
 const REGIONS = 50;
+const PADDED = { onlyWith: READY_PADDING, isPart: true };
+
 /** One region and the callbacks of its two commands. */
 interface RegionUnderTest {
   readonly peer: FakePeer;
@@ -37,7 +40,7 @@ export const manyRegions = gradedTest('lab2b', 'many-regions', {
   ...SCRIPTED_DEFAULTS,
   title: 'A store needs just two disk writes for a round with fifty regions. Each command gets its own answer',
   points: 1,
-  settings: [CLUSTER_INPUTS],
+  settings: [CLUSTER_INPUTS, READY_PADDING],
   references: '',
   docsAnchor: 'group-commit',
   casesAreParts: false,
@@ -48,6 +51,8 @@ export const manyRegions = gradedTest('lab2b', 'many-regions', {
       onlyWith: CLUSTER_INPUTS,
     }),
     testCase('The peers of a round can have any mix of work', handlesMixedRounds, { onlyWith: CLUSTER_INPUTS }),
+    testCase('Any number of peers can have any mix of work', handlesCrowdedRounds, PADDED),
+    testCase('A store handles its thousandth round like its first', handlesManyRounds, PADDED),
   ],
 });
 

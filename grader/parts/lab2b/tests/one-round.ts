@@ -2,17 +2,22 @@
 import { APPLIED_STATE } from '#grader/parts/scenarios/store/applied-state';
 import type { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import type { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
+import type { FakeRaft } from '#grader/parts/scenarios/store/fake-raft';
 import { readRegion } from '#grader/parts/scenarios/store/read-disk';
 import { changesData } from '#grader/parts/scenarios/store/recorded-engine';
 import type { ScriptedStore } from '#grader/parts/scenarios/store/scripted-store';
+import { equalValues } from '#harness/checkers/difference';
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import { printObject } from '#harness/scenario/print-object';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { equalBytes } from '#kit/bytes';
+import type { WriteOperation } from '#kit/engine';
 import { quantity } from '#kit/quantity';
+import { describeMessage } from '#kit/raft/message';
 import { RAFT_COLUMN_FAMILY, applyStateKey } from '#kit/store/layout';
 import { type DurableApplyState, decodeApplyState } from '#kit/store/records';
-import type { RaftCmdRequest } from '#kit/wire/raft-command';
+import type { Message } from '#kit/wire/raft';
+import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
 /** Unlike `store.propose`, it does not copy the command, nor describe the peer's log for the report. */
 export function proposeDirectly(
@@ -49,7 +54,7 @@ export async function handleAtOnce(store: ScriptedStore, peer: FakePeer, what: s
 /** Compares the log on disk with Raft's entries after `snapshotIndex`. */
 export function expectLog(
   { disk }: ScriptedStore,
-  { regionId, raft }: FakePeer,
+  { regionId, raft }: { readonly regionId: number; readonly raft: Pick<FakeRaft, 'entries' | 'hardState'> },
   what: string,
   snapshotIndex = 0,
 ): void {
@@ -73,7 +78,7 @@ export function expectLog(
     () => `${what}. Entry ${wrong!.index} on disk differs from the ready's.`,
     alwaysUnsafe,
   );
-  const last = expected.at(-1)!;
+  const last = raft.entries.at(-1)!;
   const state = { hardState: raft.hardState, lastIndex: last.index, lastTerm: last.term };
   checkSame(raftState, state, 'log on disk', {
     print: printObject,
@@ -84,4 +89,30 @@ export function expectLog(
 /** Unlike `readRegion`, it does not read the log. */
 export function storedApplyState({ disk }: ScriptedStore, { regionId }: FakePeer): DurableApplyState {
   return decodeApplyState(disk.tree.get(RAFT_COLUMN_FAMILY, applyStateKey(regionId)));
+}
+
+export function expectResponses({ last, what }: FakeCallback, batch: readonly WriteOperation[]): void {
+  const { responses } = last!.response;
+  checkEqual(responses.length, batch.length, 'complete answers', `${what}. Expected as the number of responses`);
+  const wrong = batch.findIndex(({ type }, i) => {
+    const response = responses[i]!;
+    return response.cmdType !== (type === 'put' ? CmdType.Put : CmdType.Delete) || response[type] === undefined;
+  });
+  check(
+    wrong === -1,
+    'complete answers',
+    () => `${what}. Request ${wrong + 1} is a ${batch[wrong]!.type}. Expected a response of that type, found another.`,
+  );
+}
+
+export function expectSentInOrder(sent: readonly Message[], queued: readonly Message[], what: string): void {
+  checkEqual(sent.length, queued.length, 'group commit', `${what}. Expected as the number of sent messages`);
+  const wrong = queued.findIndex((message, i) => message !== sent[i] && !equalValues(message, sent[i]));
+  check(
+    wrong === -1,
+    'group commit',
+    () =>
+      `${what}. Expected as message ${wrong + 1}: ${describeMessage(queued[wrong]!)}. ` +
+      `Found: ${describeMessage(sent[wrong]!)}.`,
+  );
 }

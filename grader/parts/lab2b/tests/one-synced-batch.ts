@@ -31,7 +31,7 @@ export const oneSyncedBatch = gradedTest('lab2b', 'one-synced-batch', {
     'All peers use one synced batch. Messages wait until that batch is durable. If the write fails, ' +
     'no message is sent',
   points: 1,
-  settings: [...FIELD_SETTINGS, CLUSTER_INPUTS, READY_PADDING],
+  settings: [...FIELD_SETTINGS, CLUSTER_INPUTS],
   references: paper('figure 2'),
   docsAnchor: 'group-commit',
   cases: () => [

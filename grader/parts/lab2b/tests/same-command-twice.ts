@@ -1,3 +1,4 @@
+import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { readData } from '#grader/parts/scenarios/store/read-disk';
 import { checkScan } from '#grader/parts/scenarios/store/check-scan';
 import { MemTree } from '#kit/engines/mem-tree';
@@ -24,7 +25,7 @@ export const sameCommandTwice = gradedTest('lab2b', 'same-command-twice', {
   title: 'Two equal commands get two log entries, take effect twice, and are answered separately',
   points: 1,
   seeds: 3,
-  settings: [ALL_FIELDS, CLUSTER_INPUTS],
+  settings: [ALL_FIELDS, CLUSTER_INPUTS, READY_PADDING],
   references: paper('section 8'),
   docsAnchor: 'callbacks',
   cases: () => [

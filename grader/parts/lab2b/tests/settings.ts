@@ -8,6 +8,7 @@ import {
   TERM_OFFSET,
   VALUE_PREFIX,
 } from '#grader/parts/scenarios/settings';
+import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import type { Setting } from '#harness/scenario/settings';
 
 /** It does not fit into 32 bits, and the numbers after it get one more digit, so their texts are in another order. */
@@ -18,4 +19,5 @@ export const FIELD_SETTINGS: readonly Setting[] = [
   ...[ID_OFFSET, INDEX_OFFSET, TERM_OFFSET, EPOCH_OFFSET].map((setting) => ({ ...setting, values: [OFFSET] })),
   { ...KEY_PREFIX, values: [300] },
   { ...VALUE_PREFIX, values: [300] },
+  READY_PADDING,
 ];

@@ -60,7 +60,7 @@ export class RegionStore {
   ) {}
 
   static async start(context: ScenarioContext): Promise<RegionStore> {
-    return new RegionStore(await ScriptedStore.start(context), new RegionValues(context), context);
+    return new RegionStore(await ScriptedStore.start(context, { isCrowded: false }), new RegionValues(context), context);
   }
 
   get disk(): ScriptedStore['disk'] {

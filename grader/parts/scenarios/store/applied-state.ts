@@ -1,8 +1,9 @@
 import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
+import { RAFT_COLUMN_FAMILY, applyStateKey } from '#kit/store/layout';
+import { decodeApplyState } from '#kit/store/records';
 
 import type { FakePeer } from './fake-peer';
-import { readRegion } from './read-disk';
 import type { ScriptedStore } from './scripted-store';
 
 /** The property that the data on disk equals the result of applying all entries up to the applied index. */
@@ -35,7 +36,7 @@ export function expectIndex(
   index: number,
   when: string,
 ): void {
-  const { appliedIndex } = readRegion(disk.tree, regionId).applyState;
+  const { appliedIndex } = decodeApplyState(disk.tree.get(RAFT_COLUMN_FAMILY, applyStateKey(regionId)));
   check(
     appliedIndex === index,
     APPLIED_STATE,
@@ -53,5 +54,16 @@ export function expectIndex(
       `${when}. Expected the applied index ${index} in \`applyState\` of the peer, as on disk, found ` +
       `${applyState.appliedIndex}.`,
     () => ({ region: regionId, comparison: compareValues(index, applyState.appliedIndex, 'applyState.appliedIndex') }),
+  );
+}
+
+/** Call it in `applyAdmin`. The applied index may be set just before or just after an entry's command runs. */
+export function expectAppliedUpTo({ applyState: { appliedIndex } }: FakePeer, index: number): void {
+  check(
+    appliedIndex === index - 1 || appliedIndex === index,
+    APPLIED_STATE,
+    () =>
+      `applyAdmin was called for entry ${index}. Expected the applied index ${index - 1} or ${index} in ` +
+      `\`applyState\` of the peer then, found ${appliedIndex}.`,
   );
 }

@@ -1,4 +1,5 @@
 import { check } from '#harness/scenario/check';
+import { MANY, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import type { NodeCode } from '#harness/scenario/node-code';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -14,12 +15,18 @@ import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 import { addressedTo } from './commands';
 import { FakeCallback } from './fake-callback';
 import type { FakePeer } from './fake-peer';
+import { IdlePeers } from './idle-peers';
 import { RecordedEngine } from './recorded-engine';
 import { ScriptedStoreNotes } from './scripted-store-notes';
 
 const COMPLETED = 'completed without an error';
+/** Idle peers join only this many rounds of a store, because the cases with more rounds would get slow. */
+const CROWDED_ROUNDS_MAX = 100;
 
-/** A store with fake peers: the test calls the functions of the solution one after the other, on a simulated disk. */
+/**
+ * A store with fake peers: the test calls the functions of the solution one after the other, on a simulated disk. With
+ * padding, each round also has many idle peers.
+ */
 export class ScriptedStore {
   readonly disk: SimulatedDisk;
   /** The inputs of the run, which shrinking may reduce. */
@@ -30,14 +37,18 @@ export class ScriptedStore {
   private readonly codeBySubject = new WeakMap<FakePeer | Region, NodeCode>();
   /** The ids of the regions that `code` has served. */
   private readonly regionIds = new Set<number>();
+  private idle: IdlePeers | undefined;
+  private rounds = 0;
 
   private constructor(
     /** The modules of the solution in the latest case; see `codeFor`. */
     public code: NodeCode,
     readonly engine: RecordedEngine,
-    { simulation, inputs }: ScenarioContext,
+    private readonly context: ScenarioContext,
     { actor, disk }: { actor: string; disk: SimulatedDisk },
+    private readonly isCrowded: boolean,
   ) {
+    const { simulation, inputs } = context;
     this.disk = disk;
     this.inputs = inputs;
     this.simulation = simulation;
@@ -47,14 +58,15 @@ export class ScriptedStore {
       this.notes.injects(`the write ${sync ? 'with' : 'without'} sync fails with ${String(error)}`);
   }
 
-  static async start(context: ScenarioContext): Promise<ScriptedStore> {
+  /** @param isCrowded false if the rounds are not what the test is about */
+  static async start(context: ScenarioContext, { isCrowded = true } = {}): Promise<ScriptedStore> {
     const store = context.store(async ({ engine }, code) => {
       await engine.open();
       return { code, engine: new RecordedEngine(engine) };
     });
     await store.start();
     const { code, engine } = store.service!;
-    return new ScriptedStore(code, engine, context, store);
+    return new ScriptedStore(code, engine, context, store, isCrowded);
   }
 
   /**
@@ -128,18 +140,23 @@ export class ScriptedStore {
     if (busy.length === 0) return;
     this.notes.handles(busy);
     for (const { region } of busy) frozen(region);
+    const idle = this.idlePeers();
+    const views = busy.map(({ view }) => view);
     const ended = this.simulation.earlyAnswers?.handle(this.actor, { name: 'handleReadies', method: 'handleReadies' });
     try {
-      await code.load('#labs/lab2b/handle-readies').handleReadies(
-        this.engine.view(),
-        busy.map(({ view }) => view),
-      );
+      await code.load('#labs/lab2b/handle-readies').handleReadies(this.engine.view(), idle?.join(views) ?? views);
     } catch (error) {
       ended?.(false);
       throw error;
     }
     ended?.(true);
     this.notes.returned(busy, 'handleReadies');
+    idle?.expectHandled();
+  }
+
+  private idlePeers(): IdlePeers | undefined {
+    if (!this.isCrowded || ++this.rounds > CROWDED_ROUNDS_MAX) return undefined;
+    return (this.idle ??= new IdlePeers(padding(this.context, 'idle peers in a round', MANY)));
   }
 
   /**
