@@ -1,6 +1,11 @@
 /** The early check of `applyCommitted`. No proposal waits in it, so the function need not answer clients yet. */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { APPLIED_STATE, expectAppliedUpTo, expectIndex, expectNoReaders } from '#grader/parts/scenarios/store/applied-state';
+import {
+  APPLIED_STATE,
+  expectAppliedUpTo,
+  expectIndex,
+  expectNoReaders,
+} from '#grader/parts/scenarios/store/applied-state';
 import {
   COMPACT,
   addressedTo,

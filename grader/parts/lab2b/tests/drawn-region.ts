@@ -68,7 +68,8 @@ export class DrawnRegion {
     if (event === 'vote') this.vote();
     if (event === 'bringBack') this.bringBack();
     if (event === 'snapshot') this.restore(draws.below(this.uncommitted + 1));
-    if (event === 'replace') this.receive(this.fewCommands(), { kept: draws.below(this.uncommitted + 1), isNewTerm: true });
+    if (event === 'replace')
+      this.receive(this.fewCommands(), { kept: draws.below(this.uncommitted + 1), isNewTerm: true });
     if (event === 'commands' || (event === 'snapshot' && draws.oneIn(2))) {
       if (raft.role === 'leader') this.propose(this.fewCommands());
       else this.receive(this.fewCommands());

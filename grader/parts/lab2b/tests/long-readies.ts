@@ -2,7 +2,12 @@
  * Goal: the rules of applying also hold in a ready with a whole log. Method: the hard commands of the small cases come
  * before, between and behind plain ones, and a model says what each of them must do.
  */
-import { APPLIED_STATE, expectAppliedUpTo, expectIndex, expectNoReaders } from '#grader/parts/scenarios/store/applied-state';
+import {
+  APPLIED_STATE,
+  expectAppliedUpTo,
+  expectIndex,
+  expectNoReaders,
+} from '#grader/parts/scenarios/store/applied-state';
 import { checkSameData } from '#grader/parts/scenarios/store/check-data';
 import { COMPACT, header, putOperation, readRequest } from '#grader/parts/scenarios/store/commands';
 import { FakePeer } from '#grader/parts/scenarios/store/fake-peer';

@@ -4,15 +4,18 @@
  * batch already has operations, and the Raft node is ahead of the disk.
  */
 import type { Peer } from '#cluster/store/peer';
+import { repeated } from '#grader/parts/scenarios/raft/fake-messages';
 import type { ScriptedCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { EPOCH_OFFSET } from '#grader/parts/scenarios/regions/settings';
 import { ALL_FIELDS, KEY_PREFIX, VALUE_PREFIX, withPrefix } from '#grader/parts/scenarios/settings';
+import { FakeCallback, ONE_ANSWER } from '#grader/parts/scenarios/store/fake-callback';
 import { readEngine } from '#grader/parts/scenarios/store/read-disk';
 import type { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
 import { ID_OFFSET, INDEX_OFFSET, type Position, TERM_OFFSET } from '#grader/parts/lab2a/tests/log-settings';
 import { printPosition } from '#grader/parts/lab2a/tests/read-log';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { padding } from '#harness/scenario/padding';
 import type { Setting } from '#harness/scenario/settings';
 import { describePeer } from '#harness/scenario/store/describe-peer';
 import { equalValues } from '#harness/checkers/difference';
@@ -32,6 +35,8 @@ import { engineWith, loadPeer } from './load-peer';
 import { checkData, checkInstalled, checkRecords, readRecords } from './peer-records';
 import { PendingProposals } from './pending-proposals';
 import { restoreRaft } from './snapshots-to-install';
+import { installAmongKeys } from './padded-install';
+import { StretchedLog } from './stretched-log';
 
 export const PEER_SETTINGS: readonly Setting[] = [
   ALL_FIELDS,
@@ -49,10 +54,14 @@ const PEERS = 12;
 const LATER_PROPOSALS = 110;
 
 class DrawnPeer {
-  constructor(private readonly context: ScenarioContext) {}
+  private readonly log: StretchedLog;
 
-  position(index: number, term = TERMS[index - 1]!): Position {
-    return { index: this.context.setting(INDEX_OFFSET) + index, term: this.context.setting(TERM_OFFSET) + term };
+  constructor(private readonly context: ScenarioContext) {
+    this.log = new StretchedLog(context, TERMS);
+  }
+
+  position(number: number, term?: number): Position {
+    return this.log.position(number, term);
   }
 
   id(number: number): number {
@@ -89,6 +98,7 @@ class DrawnPeer {
     return [
       ...data.map(deletion),
       ...data.map(put),
+      ...repeated(put(data[0]!), padding(this.context, 'earlier operations in the batch')),
       ...[index, index + 1, index + 2].map((old) => deleteEntry(id, old)),
       putRegion({ ...this.region('a', 'b', 13, 3), id }),
       putApplyState(id, { appliedIndex: index, truncatedIndex: index, truncatedTerm: term }),
@@ -99,7 +109,7 @@ class DrawnPeer {
 
   async load(code: ScriptedCode): Promise<{ engine: RecordedEngine; peer: Peer }> {
     const region = this.region('b', 'm', 13, 3);
-    const [truncated, ...kept] = TERMS.map((_, i) => this.position(i + 1));
+    const [truncated, kept] = [this.position(1), this.log.entriesAfter(1)];
     const [last, { index: commit, term }] = [kept.at(-1)!, this.position(7, 10)];
     const engine = await engineWith([
       putRegion(region),
@@ -110,10 +120,10 @@ class DrawnPeer {
       }),
       putApplyState(region.id, {
         appliedIndex: this.position(6).index,
-        truncatedIndex: truncated!.index,
-        truncatedTerm: truncated!.term,
+        truncatedIndex: truncated.index,
+        truncatedTerm: truncated.term,
       }),
-      ...kept.map((entry) => putEntry(region.id, makeEntry(entry.term, entry.index))),
+      ...kept.map((entry) => putEntry(region.id, entry)),
       ...this.data(['a', 'b', 'c', 'l', 'm'], 'old').map(put),
     ]);
     return { engine, peer: await loadPeer(code, engine.view()) };
@@ -147,9 +157,10 @@ async function fillBatch(
   notes.show(() => describePeer(peer));
   notes.call(() => call);
   await fill(batch);
-  notes.result(() => addsToBatch(batch.filter((operation) => !earlier.includes(operation))));
+  const distinct = new Set(earlier);
+  notes.result(() => addsToBatch(batch.filter((operation) => !distinct.has(operation))));
   notes.show(() => describePeer(peer));
-  for (const { cf, key } of earlier) {
+  for (const { cf, key } of distinct) {
     const [expected, found] = [earlier, batch].map((operations) =>
       operations.findLast((operation) => operation.cf === cf && equalBytes(operation.key, key)),
     );
@@ -167,6 +178,7 @@ export async function compactsDrawnLog(context: ScenarioContext, code: ScriptedC
   const { applyCompactLog } = code.load('#labs/lab2c/compact-log');
   let expected = readRecords(await readEngine(engine), peer.regionId);
   acceptEntry(peer);
+  const waiting = waitForEntries(peer);
   // The entries before the command have put two keys, and deleted one of them again.
   const writes = [...drawn.data(['c', 'd'], 'new').map(put), ...drawn.data(['c'], 'new').map(deletion)];
   // The third command is out of date.
@@ -195,7 +207,18 @@ export async function compactsDrawnLog(context: ScenarioContext, code: ScriptedC
       'compaction',
       `${what}. Expected the log in memory to begin after`,
     );
+    const lead = `${what}. Expected as the number of waiting proposals`;
+    checkEqual(peer.proposals.length, waiting, ONE_ANSWER, lead);
   }
+}
+
+/** The peer has proposed the entries that it has not applied yet. @returns their number */
+function waitForEntries(peer: Peer): number {
+  const callback = new FakeCallback('A command that is not applied').view();
+  const { entries } = peer.inspect().log;
+  for (const { index, term } of entries)
+    if (index > peer.applyState.appliedIndex) peer.proposals.push({ index, term, callback });
+  return peer.proposals.length;
 }
 
 export async function installsDrawnSnapshot(context: ScenarioContext, code: ScriptedCode): Promise<void> {
@@ -204,7 +227,7 @@ export async function installsDrawnSnapshot(context: ScenarioContext, code: Scri
   const before = readRecords(await readEngine(engine), peer.regionId);
   const region = drawn.region('b', 'k', 23, PEERS);
   region.peers.at(-1)!.role = PeerRole.Learner;
-  const [snapshot, entries] = [drawn.position(18, 8), drawn.data(['c', 'd'], 'new')];
+  const [snapshot, entries] = [drawn.position(9, 8), drawn.data(['c', 'd'], 'new')];
   const data = concatBytes(encodeSnapshotRegion(region), encodeSnapshotEntries(entries));
   const proposals = new PendingProposals(peer, snapshot, LATER_PROPOSALS);
   const toInstall = restoreRaft(peer, snapshot, region, data);
@@ -213,7 +236,7 @@ export async function installsDrawnSnapshot(context: ScenarioContext, code: Scri
   acceptEntry(peer);
   const [call, earlier] = [`installSnapshot as of ${printPosition(snapshot)}`, drawn.neighbourOperations()];
   const batch = await fillBatch(code, peer, { call, earlier, property: 'installing a snapshot' }, (into) =>
-    peer.installSnapshot(toInstall, into),
+    installAmongKeys(context, { engine, peer, snapshot: toInstall, batch: into }),
   );
   await engine.write(batch, { sync: true });
   const tree = await readEngine(engine);

@@ -16,6 +16,7 @@ import {
 } from '#grader/parts/scenarios/settings';
 import { ID_OFFSET, INDEX_OFFSET, type Position, TERM_OFFSET } from '#grader/parts/lab2a/tests/log-settings';
 import { printPosition } from '#grader/parts/lab2a/tests/read-log';
+import { LOG_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeCode } from '#harness/scenario/node-code';
@@ -28,7 +29,7 @@ import { describeLog, describeState } from '#harness/trace/describe-state';
 import type { Property } from '#harness/verdict/property';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { ascending } from '#kit/raft/conf-state';
-import { makeEntry, makeMessage } from '#kit/raft/message';
+import { makeMessage } from '#kit/raft/message';
 import { newRaftState } from '#kit/raft/new-state';
 import type { LogState, RaftState } from '#kit/raft/state';
 import { MemoryRaftStorage } from '#kit/raft/storage';
@@ -39,6 +40,7 @@ import { quantity } from '#kit/quantity';
 
 import { snapshotAt } from './compacted-log';
 import { isHarmfulReceipt } from './snapshot-harm';
+import { StretchedLog } from './stretched-log';
 
 /** The limits of appends must not affect snapshots. */
 export const SENDING_SETTINGS: readonly Setting[] = [
@@ -47,6 +49,7 @@ export const SENDING_SETTINGS: readonly Setting[] = [
   TERM_OFFSET,
   ID_OFFSET,
   APPEND_BYTES,
+  LOG_PADDING,
   { ...INFLIGHT_APPENDS, values: [1, 3] },
 ];
 export const RECEIVING_SETTINGS: readonly Setting[] = [
@@ -60,7 +63,7 @@ const [DISCARDED, APPLIED, COMMITTED, TERM] = [2, 4, 5, 9];
 const MEMBERS = 70;
 
 function position(context: ScenarioContext, index: number, term = TERMS[index - 1]!): Position {
-  return { index: context.setting(INDEX_OFFSET) + index, term: context.setting(TERM_OFFSET) + term };
+  return new StretchedLog(context, TERMS).position(index, term);
 }
 
 /** Ascending ids. From the sixth on, each is equal to an earlier one in its low 32 bits. */
@@ -72,10 +75,10 @@ function ids(context: ScenarioContext, first: number, last: number): number[] {
 /** The state of the fifth member, which has voted for the sixth. */
 function newState(context: ScenarioContext, appliedIndex = APPLIED): RaftState {
   const [members, storage] = [ids(context, 1, MEMBERS), new MemoryRaftStorage()];
-  const [discarded, ...kept] = TERMS.map((_, i) => position(context, i + 1)).slice(DISCARDED - 1);
+  const discarded = position(context, DISCARDED);
   const { index: commit, term } = position(context, COMMITTED, TERM);
-  storage.reset(discarded!.index, discarded!.term, members);
-  storage.append(kept.map((entry) => makeEntry(entry.term, entry.index)));
+  storage.reset(discarded.index, discarded.term, members);
+  storage.append(new StretchedLog(context, TERMS).entriesAfter(DISCARDED));
   storage.setAppliedIndex(position(context, appliedIndex).index);
   storage.setHardState({ term, vote: members[5]!, commit });
   // The members of the configuration are those of a new group, so they are out of date.
@@ -166,9 +169,12 @@ function sendsAsOf(
   const behind = members.filter((id, i) => id !== config.id && i % 6 !== 1);
   // Some of the followers that are behind have acknowledged the first entry.
   const matchOf = (id: number): number => (id % 4 === 0 ? position(context, 1).index : 0);
+  const discardedIndex = (id: number): number => (id % 2 === 0 ? log.snapshotIndex : position(context, 1).index);
   for (const id of members) {
     const probing = behind.includes(id);
-    const next = probing ? log.snapshotIndex - (id % 2) : position(context, TERMS.length).index + 1;
+    // The others have all entries, or need exactly those that the log still has.
+    const kept = id % 2 === 0 && id !== config.id ? DISCARDED : TERMS.length;
+    const next = probing ? discardedIndex(id) : position(context, kept).index + 1;
     progress.set(id, { match: probing ? matchOf(id) : next - 1, next, probing, inflight: [], active: true });
   }
   if (isBusy) makeBusy(state, behind[1]!);
@@ -217,13 +223,14 @@ function sendsAsOf(
   // One snapshot counts as lost, as in `resumeAppends`, and the leader applies another entry.
   const lost = behind.slice(-1);
   progress.get(lost[0]!)!.inflight.shift();
-  log.applied++;
+  log.applied = position(context, appliedIndex + 1).index;
   expectSent(send(), lost, position(context, appliedIndex + 1), `The snapshot for node ${lost[0]} was lost`);
   expectSent(first, behind, applied, 'Snapshots were in flight while it sent another one');
   if (!context.setting(CLUSTER_INPUTS)) return;
   // That snapshot is lost too, and the next entry removes the first member.
   progress.get(lost[0]!)!.inflight.shift();
-  log.committed = Math.max(log.committed, ++log.applied);
+  log.applied = position(context, appliedIndex + 2).index;
+  log.committed = Math.max(log.committed, log.applied);
   progress.delete(members[0]!);
   state.members = members.slice(1);
   const what = `Node ${members[0]} was removed after the last snapshot`;
@@ -276,6 +283,7 @@ function newFollower(context: ScenarioContext, { index, term, stable }: Arrival)
   const state = newState(context, Math.min(APPLIED, stable));
   const { log, members } = state;
   state.term = Math.max(state.term, position(context, index, term).term);
+  state.electionElapsed = 1;
   if (stable === TERMS.length) return state;
   log.stable = position(context, stable).index;
   // If the logs agree, the snapshot comes from the leader that has just sent the last entry.
@@ -336,6 +344,7 @@ function receivesSnapshot(context: ScenarioContext, code: NodeCode, arrival: Arr
   expectSame(pending, expected.pendingSnapshot, RECEIVING, `${what} in pendingSnapshot:`, printSnapshot, harm);
   const found = { term: state.term, vote: state.vote, leader: state.leader };
   expectSame(found, { term: expected.term, vote: leader, leader }, RECEIVING, what, printObject, harm);
+  expectSame(state.electionElapsed, 0, RECEIVING, `${what} in electionElapsed:`, String);
   const responses = state.messages.map(({ msgType, to, reject, index: at }) => ({
     type: MessageType[msgType],
     to,

@@ -8,6 +8,7 @@ import { readData, readEngine } from '#grader/parts/scenarios/store/read-disk';
 import type { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
 import type { Position } from '#grader/parts/lab2a/tests/log-settings';
 import { checkEqual } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeCode } from '#harness/scenario/node-code';
 import { EMPTY_BYTES, bytesOf, concatBytes, printBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
@@ -23,6 +24,7 @@ import { createPeer, engineWith, loadPeer } from './load-peer';
 import { checkData, checkInstalled, checkRecords, readRecords } from './peer-records';
 import { restoreRaft } from './snapshots-to-install';
 import { REGION } from './store-disk';
+import { installAmongKeys } from './padded-install';
 
 const INSTALLING = 'installing a snapshot';
 
@@ -95,6 +97,7 @@ export async function compactsLargeEntry(code: NodeCode): Promise<void> {
 const SNAPSHOT: Position = { index: 2 * MODULUS + 2, term: MODULUS + 1 };
 
 async function install(
+  context: ScenarioContext,
   { engine, peer }: Loaded,
   region: Region,
   entries: readonly SnapshotEntry[],
@@ -102,10 +105,8 @@ async function install(
 ): ReturnType<typeof readEngine> {
   const before = { region: peer.region, raftState: peer.raftState, applyState: peer.applyState };
   const data = concatBytes(encodeSnapshotRegion(region), encodeSnapshotEntries(entries));
-  const [batch, writes] = [[] as WriteOperation[], engine.writes.length];
-  await peer.installSnapshot(restoreRaft(peer, SNAPSHOT, region, data), batch);
-  checkEqual(engine.writes.length - writes, 0, INSTALLING, `${what}. Expected as the number of its own writes`);
-  checkEqual(engine.openReaders, 0, INSTALLING, `${what}. Expected as the number of open readers`);
+  const batch: WriteOperation[] = [];
+  await installAmongKeys(context, { engine, peer, snapshot: restoreRaft(peer, SNAPSHOT, region, data), batch });
   await engine.write(batch, { sync: true });
   const tree = await readEngine(engine);
   // The commit index may be the old one or the snapshot's.
@@ -114,7 +115,7 @@ async function install(
 }
 
 /** The bounds and the keys are extreme. The snapshot has every second key of the region, and then the others. */
-export async function installsExtremeKeys(code: NodeCode): Promise<void> {
+export async function installsExtremeKeys(context: ScenarioContext, code: NodeCode): Promise<void> {
   const keys = extremeKeys();
   const inAll = (some: readonly Uint8Array[], value: string): SnapshotEntry[] =>
     DATA_COLUMN_FAMILIES.flatMap((cf) => some.map((key) => ({ cf, key, value: bytesOf(value) })));
@@ -136,33 +137,44 @@ export async function installsExtremeKeys(code: NodeCode): Promise<void> {
       const what = `A snapshot was installed in a region with the keys from ${printBytes(startKey)} ${end}`;
       const loaded = await load(code.fresh(), { region, length: 1, data: inAll(keys, 'old') });
       const outside = keys.filter((key) => !inside.includes(key));
-      checkData(await install(loaded, region, entries, what), [...inAll(outside, 'old'), ...entries], what, region);
+      checkData(
+        await install(context, loaded, region, entries, what),
+        [...inAll(outside, 'old'), ...entries],
+        what,
+        region,
+      );
     }
   const engine = await engineWith([]);
   const created = { engine, peer: createPeer(code.fresh(), engine.view(), REGION) };
   const [whole, entries] = [{ ...REGION, startKey: EMPTY_BYTES, endKey: EMPTY_BYTES }, inAll(keys, 'new')];
   const what = 'A snapshot of a region with all keys was installed on a peer with an empty range';
-  checkData(await install(created, whole, entries, what), entries, what, whole);
+  checkData(await install(context, created, whole, entries, what), entries, what, whole);
 }
 
 /** The first snapshot of a new peer. The store also has a key of the next region. */
-export async function installsOnNewPeer(code: NodeCode): Promise<void> {
+export async function installsOnNewPeer(context: ScenarioContext, code: NodeCode): Promise<void> {
   const neighbour = { cf: 'default', key: REGION.endKey, value: bytesOf('old') };
   const own = { cf: 'default', key: REGION.startKey, value: bytesOf('new') };
   const engine = await engineWith([{ type: 'put', ...neighbour }]);
   const peer = createPeer(code, engine.view(), REGION);
   const what = 'A snapshot was installed on a new peer, which had no records, and whose region had no peers';
-  checkData(await install({ engine, peer }, REGION, [own], what), [own, neighbour], what, REGION);
+  checkData(await install(context, { engine, peer }, REGION, [own], what), [own, neighbour], what, REGION);
 }
 
 /** As in figure 8 of the Raft paper, the entry that is replaced has a later term than the committed ones. */
-export async function replacesLaterTerm(code: NodeCode): Promise<void> {
+export async function replacesLaterTerm(context: ScenarioContext, code: NodeCode): Promise<void> {
   const loaded = await load(code.fresh(), { length: 1, tailTerm: SNAPSHOT.term + 1 });
-  await install(loaded, REGION, [], 'A snapshot replaced a log whose last entry has a later term than the snapshot');
+  await install(
+    context,
+    loaded,
+    REGION,
+    [],
+    'A snapshot replaced a log whose last entry has a later term than the snapshot',
+  );
 }
 
 /** Each value is the same as before or differs in a single byte. The region hardly differs either. */
-export async function installsNearDuplicates(code: NodeCode): Promise<void> {
+export async function installsNearDuplicates(context: ScenarioContext, code: NodeCode): Promise<void> {
   const { version, confVer } = REGION.regionEpoch!;
   for (const [length, change] of [
     [MIB + 1, {}],
@@ -174,7 +186,13 @@ export async function installsNearDuplicates(code: NodeCode): Promise<void> {
       some.map((entry, i) => ({ ...entry, key: bytesOf(`c${i}`) }));
     const [data, entries] = [withKeys(values.slice(0, -1)), withKeys(values.slice(1))];
     const what = `A snapshot was installed whose values of ${quantity(length, 'byte')} resemble the old ones`;
-    const tree = await install(await load(code.fresh(), { length: 1, data }), { ...REGION, ...change }, entries, what);
+    const tree = await install(
+      context,
+      await load(code.fresh(), { length: 1, data }),
+      { ...REGION, ...change },
+      entries,
+      what,
+    );
     checkScan(readData(tree), entries, INSTALLING, `${what}. The data on disk`);
   }
 }

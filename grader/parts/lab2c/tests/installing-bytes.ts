@@ -12,6 +12,7 @@ import { LOG_PADDING, hasLargest } from '#grader/parts/scenarios/store/padded-wr
 import { readEngine } from '#grader/parts/scenarios/store/read-disk';
 import type { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
 import { check, checkBytes } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { contains } from '#kit/store/key-range';
 import { putRegion } from '#kit/store/records';
 import type { NodeCode } from '#harness/scenario/node-code';
@@ -30,6 +31,7 @@ import { checkData } from './peer-records';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 import { diskBefore, restoreRaft } from './snapshots-to-install';
 import { NEIGHBOUR, NEW_REGION, installedData } from './store-disk';
+import { installAmongKeys, otherKeys } from './padded-install';
 
 const PROPERTY = 'installing a snapshot';
 
@@ -38,28 +40,34 @@ export const installBytes = gradedTest('lab2c', 'install-any-bytes', {
   title:
     'installSnapshot works for keys and values with any bytes. The function closes its reader even if the disk fails',
   points: 1,
-  settings: [{ ...EXTREME_KEYS, values: [false, true] }, LOG_PADDING],
+  settings: [EXTREME_KEYS, LOG_PADDING],
   docsAnchor: 'installing',
   casesAreParts: false,
   async cases(context) {
     const code = await loadCode(context);
     return [
-      testCase('An installation tells apart keys and values that look alike', () => replacesSimilarKeys(code)),
+      testCase('An installation tells apart keys and values that look alike', () => replacesSimilarKeys(context, code)),
       testCase(
         "An installation deletes exactly the keys in the region's range",
-        (_, [start, end]: Bounds) => staysInRange(code, [start, end], [end, EMPTY_BYTES]),
+        (_, [start, end]: Bounds) => staysInRange(context, code, [start, end], [end, EMPTY_BYTES]),
         { each: awkwardRanges() },
       ),
       testCase('An empty end key means that the range has no end', () =>
-        staysInRange(code, [bytesOf('b'), EMPTY_BYTES], [EMPTY_BYTES, bytesOf('b')]),
+        staysInRange(context, code, [bytesOf('b'), EMPTY_BYTES], [EMPTY_BYTES, bytesOf('b')]),
       ),
-      testCase('If a read fails, installSnapshot closes its reader and throws the error', () => closesReader(code)),
+      testCase('If a read fails, installSnapshot closes its reader and throws the error', () =>
+        closesReader(context, code),
+      ),
       testCase('installSnapshot closes its reader if the data is incomplete', () => closesReaderOfBadData(code)),
-      testCase('Keys and bounds can have extreme values', () => installsExtremeKeys(code), { onlyWith: EXTREME_KEYS }),
-      testCase('A value that hardly differs is replaced', () => installsNearDuplicates(code), {
+      testCase('Keys and bounds can have extreme values', () => installsExtremeKeys(context, code), {
         onlyWith: EXTREME_KEYS,
       }),
-      testCase('An entry of a later term is replaced, too', () => replacesLaterTerm(code), { onlyWith: EXTREME_KEYS }),
+      testCase('A value that hardly differs is replaced', () => installsNearDuplicates(context, code), {
+        onlyWith: EXTREME_KEYS,
+      }),
+      testCase('An entry of a later term is replaced, too', () => replacesLaterTerm(context, code), {
+        onlyWith: EXTREME_KEYS,
+      }),
       testCase('A region can have more keys than a call can have arguments', async () => {
         if (hasLargest(context, LOG_PADDING)) await installsHugeRegion(code);
       }),
@@ -113,7 +121,7 @@ const NEW_DATA = DATA_COLUMN_FAMILIES.flatMap((cf) =>
     .sort((left, right) => compareBytes(left.key, right.key)),
 );
 
-async function replacesSimilarKeys(code: NodeCode): Promise<void> {
+async function replacesSimilarKeys(context: ScenarioContext, code: NodeCode): Promise<void> {
   const old = [
     ...PAIRS.flatMap(([key]) => inAll(key, OLD_VALUE)),
     ...inAll(SAME_KEY, OLD_VALUE),
@@ -121,7 +129,7 @@ async function replacesSimilarKeys(code: NodeCode): Promise<void> {
   ];
   const engine = await engineWith([...diskBefore(), ...old.map((entry) => ({ type: 'put' as const, ...entry }))]);
   const batch: WriteOperation[] = [];
-  await install(code, engine, batch);
+  await install(context, code, engine, batch);
   await engine.write(batch, { sync: true });
   const what = 'A snapshot was installed whose keys and values are similar to those on the store';
   checkData(await readEngine(engine), installedData(NEW_DATA), what, NEW_REGION);
@@ -132,7 +140,12 @@ type Bounds = readonly [startKey: Uint8Array, endKey: Uint8Array];
 /**
  * The store has keys on both sides of each bound, in all families. The snapshot has only the start key of the region.
  */
-async function staysInRange(code: NodeCode, [startKey, endKey]: Bounds, neighbour: Bounds): Promise<void> {
+async function staysInRange(
+  context: ScenarioContext,
+  code: NodeCode,
+  [startKey, endKey]: Bounds,
+  neighbour: Bounds,
+): Promise<void> {
   const region = { ...NEW_REGION, startKey, endKey };
   const old = awkwardKeys().flatMap((key) => inAll(key, bytesOf('old')));
   const engine = await engineWith([
@@ -143,7 +156,7 @@ async function staysInRange(code: NodeCode, [startKey, endKey]: Bounds, neighbou
   ]);
   const data = concatBytes(encodeSnapshotRegion(region), encodeSnapshotEntries(inAll(startKey, bytesOf('new'))));
   const batch: WriteOperation[] = [];
-  await install(code, engine, batch, engine.view(), data);
+  await install(context, code, engine, batch, engine.view(), data);
   await engine.write(batch, { sync: true });
   const tree = await readEngine(engine);
   const end = endKey.length === 0 ? 'without an end' : `to ${printDistinctly(endKey)}`;
@@ -164,6 +177,7 @@ function snapshotBytes(): Uint8Array {
 
 /** @param installOn provides the engine that is passed to the solution */
 async function install(
+  context: ScenarioContext,
   code: NodeCode,
   engine: RecordedEngine,
   batch: WriteOperation[],
@@ -174,16 +188,18 @@ async function install(
   const peer = await loadPeer(fresh, engine.view());
   const part = fresh.load('#labs/lab2c/install-snapshot');
   const snapshot = restoreRaft(peer, { index: 20, term: 4 }, NEW_REGION, data);
-  const checkBytes = share({ 'peer.region': peer.region, snapshot });
-  await part.installSnapshot(installOn, peer, snapshot, batch);
-  checkBytes('installSnapshot');
+  await installAmongKeys(context, { engine, peer, snapshot, batch }, async (padded) => {
+    const expectUnchanged = share({ 'peer.region': peer.region, snapshot: padded });
+    await part.installSnapshot(installOn, peer, padded, batch);
+    expectUnchanged('installSnapshot');
+  });
 }
 
-async function closesReader(code: NodeCode): Promise<void> {
-  for (const readsBefore of [0, 1, 2]) {
+async function closesReader(context: ScenarioContext, code: NodeCode): Promise<void> {
+  for (const readsBefore of new Set([0, 1, 2, otherKeys(context)])) {
     const engine = await engineWith(diskBefore());
     const error = new TypeKVError('DiskError', 'injected by the test');
-    const outcome = await install(code, engine, [], failingReads(engine, readsBefore, error)).then(
+    const outcome = await install(context, code, engine, [], failingReads(engine, readsBefore, error)).then(
       () => 'completed',
       (thrown: unknown) => (thrown === error ? undefined : `threw ${String(thrown)}`),
     );
@@ -205,7 +221,9 @@ async function closesReader(code: NodeCode): Promise<void> {
 /** The installation may throw or not: only its readers are checked. */
 async function closesReaderOfBadData(code: NodeCode): Promise<void> {
   const engine = await engineWith(diskBefore());
-  await install(code, engine, [], engine.view(), snapshotBytes().subarray(0, -1)).catch(() => undefined);
+  const peer = await loadPeer(code.fresh(), engine.view());
+  const snapshot = restoreRaft(peer, { index: 20, term: 4 }, NEW_REGION, snapshotBytes().subarray(0, -1));
+  await peer.installSnapshot(snapshot, []).catch(() => undefined);
   check(
     engine.openReaders === 0,
     PROPERTY,

@@ -3,6 +3,7 @@ import type { Peer } from '#cluster/store/peer';
 import { type ScriptedCode, loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { ALL_FIELDS, CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { check, checkBytes, checkSame } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { describePeer } from '#harness/scenario/store/describe-peer';
 import type { ModuleScope } from '#harness/simulation/code-source';
@@ -26,6 +27,7 @@ import type { SnapshotFields } from './compacted-log';
 import { NEW_DATA, NEW_REGION, installedData } from './store-disk';
 import { SNAPSHOT_DEFAULTS } from './snapshot-defaults';
 import { installsOverLongLog } from './long-logs';
+import { installAmongKeys } from './padded-install';
 
 const PROPERTY = 'installing a snapshot';
 
@@ -41,17 +43,23 @@ export const installReplaces = gradedTest('lab2c', 'install-replaces', {
     return [
       testCase(
         "A snapshot replaces the region's data, log and records, and answers proposals",
-        (_, fields: SnapshotFields) => replaces(code.fresh(), fields, NEW_DATA),
+        (_, fields: SnapshotFields) => replaces(context, code.fresh(), fields, NEW_DATA),
         { each: SNAPSHOTS },
       ),
-      testCase('A snapshot without data leaves its region empty', () => replaces(code.fresh(), SNAPSHOTS[0]!, [])),
+      testCase('A snapshot without data leaves its region empty', () =>
+        replaces(context, code.fresh(), SNAPSHOTS[0]!, []),
+      ),
       testCase('A snapshot replaces any number of entries and keys', () => installsOverLongLog(context, code.fresh())),
       testCase('Installing works for any ids, terms and keys', () => installsDrawnSnapshot(context, code.fresh()), {
         onlyWith: ALL_FIELDS,
       }),
-      testCase('A new peer without records installs its first snapshot', () => installsOnNewPeer(code.fresh()), {
-        onlyWith: CLUSTER_INPUTS,
-      }),
+      testCase(
+        'A new peer without records installs its first snapshot',
+        () => installsOnNewPeer(context, code.fresh()),
+        {
+          onlyWith: CLUSTER_INPUTS,
+        },
+      ),
       testCase("An installation does not depend on the peer's history", () => installsRepeatedly(context, code), {
         onlyWith: CLUSTER_INPUTS,
       }),
@@ -66,13 +74,18 @@ export const installReplaces = gradedTest('lab2c', 'install-replaces', {
  * A store has region 1 and its neighbour, region 2 (see store-disk.ts). The peer of region 1 has pending proposals, and
  * installs a snapshot with this `content`.
  */
-async function replaces(code: ScriptedCode, fields: SnapshotFields, content: typeof NEW_DATA): Promise<void> {
+async function replaces(
+  context: ScenarioContext,
+  code: ScriptedCode,
+  fields: SnapshotFields,
+  content: typeof NEW_DATA,
+): Promise<void> {
   const engine = await engineWith(diskBefore());
   const before = await readEngine(engine);
   const peer = await loadPeer(code, engine.view());
   const notes = code.subject('peer on store 1');
   const proposals = new PendingProposals(peer, fields);
-  await install(engine, peer, fields, content, notes);
+  await install(context, engine, peer, fields, content, notes);
   const withoutData = content.length === 0 ? ' without data' : '';
   const what = `A snapshot as of ${fields.index}@${fields.term}${withoutData} was installed`;
   const tree = await readEngine(engine);
@@ -93,6 +106,7 @@ async function replaces(code: ScriptedCode, fields: SnapshotFields, content: typ
 }
 
 async function install(
+  context: ScenarioContext,
   engine: RecordedEngine,
   peer: Peer,
   fields: SnapshotFields,
@@ -107,7 +121,7 @@ async function install(
     () => `installSnapshot as of ${fields.index}@${fields.term}`,
     () => ({ method: 'installSnapshot' }),
   );
-  await peer.installSnapshot(ready.snapshot!, batch);
+  await installAmongKeys(context, { engine, peer, snapshot: ready.snapshot!, batch });
   notes.result(() => addsToBatch(batch));
   notes.show(() => describePeer(peer));
   expectNoOldHistory(batch, onDisk);
@@ -147,6 +161,7 @@ export const readersKeepTheirView = gradedTest('lab2c', 'readers-keep-their-view
     'A reader that was opened before an installation still sees the old data. The installation closes ' +
     'every reader that it opens',
   points: 1,
+  settings: [LOG_PADDING],
   references: 'Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2',
   docsAnchor: 'installing',
   async run(context) {
@@ -156,7 +171,7 @@ export const readersKeepTheirView = gradedTest('lab2c', 'readers-keep-their-view
     const reader = engine.snapshot();
     const iterator = reader.iterator('default', { start: bytesOf('b') });
     const first = await iterator.next();
-    await install(engine, peer, SNAPSHOTS[0]!, NEW_DATA, code.subject('peer on store 1'));
+    await install(context, engine, peer, SNAPSHOTS[0]!, NEW_DATA, code.subject('peer on store 1'));
     const keys = [first, await iterator.next(), await iterator.next()].map((entry) => entry?.key);
     checkSame(keys, ['b', 'c', 'd'].map(bytesOf), 'snapshot', {
       print: (all) => all.map((key) => (key === undefined ? 'the end' : printBytes(key))).join(),

@@ -33,7 +33,7 @@ export const snapshotWhenLogIsGone = gradedTest('lab2c', 'snapshot-when-log-is-g
   title:
     "If the leader has discarded a follower's next entry, the follower gets one snapshot, and then the later entries",
   points: 1,
-  settings: [...SENDING_SETTINGS, CLUSTER_INPUTS, LOG_PADDING],
+  settings: [...SENDING_SETTINGS, CLUSTER_INPUTS],
   docsAnchor: 'sending',
   cases: () => [
     testCase('A follower whose next entry is discarded gets a snapshot', endsTooEarly, { each: [0, 4, 9] }),

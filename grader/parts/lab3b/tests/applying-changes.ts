@@ -3,7 +3,6 @@ import { awkwardRanges } from '#grader/parts/scenarios/awkward-data';
 import { plainRegion } from '#grader/parts/scenarios/describe';
 import { extremeTriples } from '#grader/parts/scenarios/regions/extreme-bounds';
 import { CLUSTER_INPUTS, EXTREME_KEYS } from '#grader/parts/scenarios/settings';
-import { expectIndex } from '#grader/parts/scenarios/store/applied-state';
 import { printRegion, readRegion } from '#grader/parts/scenarios/store/read-disk';
 import { thesis } from '#grader/parts/scenarios/references';
 import { printPlain } from '#harness/checkers/compare';
@@ -29,7 +28,7 @@ const PROPERTY = 'changing peers';
 
 export const applyingChanges = gradedTest('lab3b', 'apply-change-peer', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, PADDING, CLUSTER_INPUTS],
+  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, CLUSTER_INPUTS],
   title:
     "A change of peers updates the region, its record and Raft's members together. The confVer grows, and the " +
     'version stays the same',
@@ -228,24 +227,26 @@ async function inOneBatch(context: ScenarioContext): Promise<void> {
   const peer = await store.peer(region);
   const callback = store.request(peer, adminFor(region, addPeer(peerOf(7, 4))), 'The addition of peer 74', PROPERTY);
   const put = store.request(peer, putFor(region, 'e', '1'), 'The put after it', PROPERTY);
-  store.scripted.engine.onWritten = () => expectConsistent(store, region);
+  const first = peer.applyState.appliedIndex + 1;
+  store.scripted.engine.onWritten = () => expectConsistent(store, region, first);
   await store.commit(peer);
   callback.expectDone('its entry is applied');
   put.expectDone('its entry is applied');
-  expectIndex(store.scripted, peer, 2, 'An addition of a peer and a put were applied');
+  store.expectApplied(peer, 2, 'An addition of a peer and a put were applied');
   expectChanges(peer, [addPeer(peerOf(7, 4))], 'An addition of a peer and a put were applied in one round');
 }
 
-function expectConsistent({ disk }: RegionStore, before: Region): void {
+/** @param index the entry that adds a peer */
+function expectConsistent({ disk }: RegionStore, before: Region, index: number): void {
   const record = regionRecord(disk.tree, 7);
-  const isApplied = readRegion(disk.tree, 7).applyState.appliedIndex >= 1;
+  const isApplied = readRegion(disk.tree, 7).applyState.appliedIndex >= index;
   const peers = record?.region.peers.length;
   const expected = before.peers.length + (isApplied ? 1 : 0);
   check(
     peers === expected,
     PROPERTY,
     () =>
-      `Entry 1 adds a peer, and the applied index on disk is ${isApplied ? 'at least' : 'below'} 1. ` +
+      `Entry ${index} adds a peer, and the applied index on disk is ${isApplied ? 'at least' : 'below'} ${index}. ` +
       `Expected ${quantity(expected, 'peer')} in the record of the region on disk, found ${peers}.`,
   );
 }

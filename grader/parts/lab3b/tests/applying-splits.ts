@@ -3,10 +3,9 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardRanges } from '#grader/parts/scenarios/awkward-data';
 import { extremeTriples } from '#grader/parts/scenarios/regions/extreme-bounds';
 import { EXTREME_KEYS } from '#grader/parts/scenarios/settings';
-import { expectIndex } from '#grader/parts/scenarios/store/applied-state';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
+import { MANY, PADDING, padding } from '#harness/scenario/padding';
 import { bytesOf, concatBytes, printBytes } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { quantity } from '#kit/quantity';
@@ -26,7 +25,8 @@ import {
   recordsOfPeer,
   regionRecord,
 } from './expectations';
-import { adminFor, makeRegion, putFor, splitAt } from './regions';
+import { initialState, stateAfter } from './region-model';
+import { addPeer, adminFor, makeRegion, peerOf, putFor, removePeer, splitAt } from './regions';
 import { RegionStore } from './region-store';
 import { VARIED_DEFAULTS, manyStores } from './region-values';
 import { INITIAL, expectInitialLog, expectStarted, halvesOf, leftFirst } from './split-records';
@@ -35,7 +35,7 @@ const PROPERTY = 'splitting';
 
 export const applyingSplits = gradedTest('lab3b', 'apply-split', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, PADDING],
+  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS],
   title:
     'A split increases the version of both halves, and writes both halves in one batch. The new peer starts after ' +
     'the batch is written',
@@ -50,6 +50,7 @@ export const applyingSplits = gradedTest('lab3b', 'apply-split', {
     testCase('A follower applies a split, and starts the new peer too', onFollower),
     testCase('A split works with extreme keys and numbers', extremeKeys, { onlyWith: EXTREME_KEYS }),
     testCase('A split works in a region with hundreds of peers', manyPeers, { onlyWith: PADDING }),
+    testCase('A peer applies its thousandth split or change like its first', manyChanges, { onlyWith: PADDING }),
   ],
 });
 
@@ -92,6 +93,30 @@ async function manyPeers(context: ScenarioContext): Promise<void> {
   const stores = manyStores(context);
   const { values } = store;
   await expectSplit(store, values.region(makeRegion({ stores })), values.request(splitAt('g', 800, stores)));
+}
+
+/** A region that always gets the newest keys is split again and again, and its peers move meanwhile. */
+async function manyChanges(context: ScenarioContext): Promise<void> {
+  const store = await RegionStore.start(context, { largestPadding: 0 });
+  const peer = await store.peer(makeRegion());
+  const count = padding(context, 'earlier splits and changes', MANY);
+  for (let left = count; left > 0; left--) {
+    const [id, { region }] = [10 + 2 * (count - left), peer];
+    const stores = region.peers.map(({ storeId }) => storeId);
+    const request = splitAt(Uint8Array.of(0x68, left >> 8, left & 0xff), id, stores);
+    const [half, right] = halvesOf(region, request.split!);
+    const what = `Split ${count - left + 1} of a region was applied`;
+    const { tree, finish } = store.apply(peer, request);
+    expectHosted(regionRecord(tree, 7)?.region, half, PROPERTY, `${what}. The record of the left half`);
+    expectHostedInAnyOrder(regionRecord(tree, id)?.region, right, PROPERTY, `${what}. The record of the right half`);
+    await finish();
+    expectHostCalls(peer, { started: [id] }, PROPERTY, what);
+    peer.started.length = 0;
+    const change = stores.length > 3 ? removePeer(half.peers[3]!) : addPeer(peerOf(id + 1, 4));
+    const changed = stateAfter(initialState(half), adminFor(half, change)).region;
+    const record = regionRecord(store.apply(peer, change).tree, 7)?.region;
+    expectHosted(record, changed, 'changing peers', `${what}, and then a change of peers. The record of the region`);
+  }
 }
 
 /**
@@ -203,7 +228,7 @@ async function inOneBatch(context: ScenarioContext): Promise<void> {
     'A split was applied. Its answer',
   );
   expectHostCalls(peer, { started: [8] }, PROPERTY, 'A split was applied');
-  expectIndex(store.scripted, peer, 2, 'A put and a split were applied');
+  store.expectApplied(peer, 2, 'A put and a split were applied');
 }
 
 function expectRegionOrHalves({ disk }: RegionStore, region: Region, left: Region): void {

@@ -1,69 +1,53 @@
 /**
- * Goal: a leader treats an admin command in the same way, however many commands wait, and however often this one has
- * failed. A busy region is the one that most needs to be split or moved, and the scheduler repeats its orders until
- * they succeed.
+ * Goal: a leader treats an admin command in the same way, however often it has failed. A busy region is the one that
+ * most needs to be split or moved, and the scheduler repeats its orders until they succeed.
  */
-import { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
+import type { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import { checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
-import { quantity } from '#kit/quantity';
-import { encodeCommand } from '#kit/store/command';
 import type { AdminRequest } from '#kit/wire/raft-command';
 
 import { expectNothingProposed } from './expectations';
 import type { FakeRegionPeer } from './fake-region-peer';
 import { RegionStore } from './region-store';
-import { addPeer, adminFor, makeRegion, peerOf, putFor, removePeer, splitAt, transferTo } from './regions';
+import { addPeer, adminFor, makeRegion, peerOf, removePeer, splitAt, transferTo } from './regions';
 
-/** The leader of region 7, with many puts that are not committed. */
+/** The leader of region 7. */
 class BusyLeader {
-  readonly puts: number;
-  /** How often a command fails before the one that must succeed. */
-  readonly attempts: number;
-  private readonly waiting = new FakeCallback('A put that waits for its commit');
-
   private constructor(
-    context: ScenarioContext,
     private readonly store: RegionStore,
     readonly peer: FakeRegionPeer,
     private readonly property: Property,
-  ) {
-    this.puts = padding(context, 'waiting puts');
-    this.attempts = padding(context, 'failed attempts', MANY);
-    const [data, callback] = [encodeCommand(putFor(peer.region, 'e', '1')), this.waiting.view()];
-    for (let i = 0; i < this.puts; i++) {
-      const { index, term } = peer.raft.append(data);
-      peer.proposals.push({ index, term, callback });
-    }
-  }
+    /** How often a command fails before the one that must succeed. */
+    readonly attempts: number,
+  ) {}
 
   static async start(context: ScenarioContext, property: Property, stores?: readonly number[]): Promise<BusyLeader> {
-    const store = await RegionStore.start(context);
-    return new BusyLeader(context, store, await store.peer(makeRegion(stores && { stores })), property);
+    const store = await RegionStore.start(context, { largestPadding: MANY });
+    const peer = await store.peer(makeRegion(stores && { stores }));
+    return new BusyLeader(store, peer, property, padding(context, 'failed attempts', MANY));
   }
 
   send(request: AdminRequest, name: string, attempt: number): FakeCallback {
-    const what = `${name} (attempt ${attempt}), while ${quantity(this.puts, 'put waits', 'puts wait')}`;
-    const callback = this.store.request(this.peer, adminFor(this.peer.region, request), what, this.property);
-    this.waiting.expectNothingYet('an admin command decides nothing about it');
-    return callback;
+    const command = adminFor(this.peer.region, request);
+    return this.store.request(this.peer, command, `${name} (attempt ${attempt})`, this.property);
   }
 }
 
 /** The command is refused while the leader transfers its leadership. After that has failed, it must be proposed. */
 function proposesAtLast(leader: BusyLeader, request: AdminRequest, name: string, property: Property): void {
-  const { peer, puts, attempts } = leader;
+  const { peer, attempts } = leader;
   peer.raft.isTransferring = true;
   for (let attempt = 1; attempt <= attempts; attempt++)
     leader.send(request, name, attempt).expectNotLeader('the leader transfers its leadership');
-  expectNothingProposed(peer, puts, property, `${name} was refused`);
+  expectNothingProposed(peer, 0, property, `${name} was refused`);
   peer.raft.isTransferring = false;
   const callback = leader.send(request, name, attempts + 1);
   callback.expectNothingYet('it is possible now, and its entry is not committed');
-  checkEqual(peer.raft.entries.length, puts + 1, property, `${callback.what}. Expected as the number of entries`);
-  checkEqual(peer.proposals.length, puts + 1, property, `${callback.what}. Expected as the number of proposals`);
+  checkEqual(peer.raft.entries.length, 1, property, `${callback.what}. Expected as the number of entries`);
+  checkEqual(peer.proposals.length, 1, property, `${callback.what}. Expected as the number of proposals`);
 }
 
 export async function busyLeaderProposesChange(context: ScenarioContext): Promise<void> {

@@ -4,7 +4,6 @@ import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { paper } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
 import { RAFT_COLUMN_FAMILY, raftStateKey } from '#kit/store/layout';
 import { decodeRaftState } from '#kit/store/records';
 import type { HardState } from '#kit/wire/raft';
@@ -46,7 +45,7 @@ const EARLY_PEERS: readonly EarlyPeer[] = [
 
 export const earlyRightHalf = gradedTest('lab3b', 'early-right-half', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, CLUSTER_INPUTS, PADDING],
+  settings: [...VARIED_DEFAULTS.settings, CLUSTER_INPUTS],
   title:
     "If the right half's peer already has a term and a vote, a split keeps both. That peer still gets the initial log",
   points: 2,

@@ -1,6 +1,7 @@
 import { FakeRaft } from '#grader/parts/scenarios/store/fake-raft';
 import { TypeKVError } from '#kit/errors';
 import { describeConfChange } from '#kit/raft/message';
+import type { RaftStatus } from '#kit/raft/state';
 import type { RegionRaft } from '#kit/store/region-peer';
 import { type ConfChange, ConfChangeType, EntryType } from '#kit/wire/raft';
 import { callsFake, returns, throws } from '#harness/trace/facts';
@@ -15,6 +16,14 @@ export class FakeRegionRaft extends FakeRaft implements RegionRaft {
   readonly transfers: number[] = [];
   /** Whether a snapshot has arrived since `ready`. It has set the members, so `applyConfChange` leaves them alone. */
   hasNewerSnapshot = false;
+  /** The numbers of uncommitted entries before and after the log that a case sees: see `Backlog`. */
+  backlog = { ahead: 0, behind: 0 };
+
+  override status(): RaftStatus {
+    const [status, { ahead, behind }] = [super.status(), this.backlog];
+    const { commit, applied, lastIndex } = status;
+    return { ...status, commit: commit - ahead, applied: applied - ahead, lastIndex: lastIndex + behind };
+  }
 
   proposeConfChange(change: ConfChange, data: Uint8Array): { index: number; term: number } {
     const given = `to ${describeConfChange(change)}`;

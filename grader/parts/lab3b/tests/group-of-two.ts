@@ -1,8 +1,8 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { thesis } from '#grader/parts/scenarios/references';
-import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { check, checkSame } from '#harness/scenario/check';
+import { PADDING } from '#harness/scenario/padding';
 
 import { busyLeaderOfTwoHandsOver } from './busy-leaders';
 import { expectNothingProposed } from './expectations';
@@ -18,7 +18,7 @@ const PROPERTY = 'leader of two peers';
  */
 export const groupOfTwo = gradedTest('lab3b', 'leader-of-two', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, CLUSTER_INPUTS, READY_PADDING],
+  settings: [...VARIED_DEFAULTS.settings, CLUSTER_INPUTS],
   title:
     'In a region with two peers, a leader that is asked to remove itself transfers the leadership to the other ' +
     'peer instead',
@@ -57,6 +57,6 @@ export const groupOfTwo = gradedTest('lab3b', 'leader-of-two', {
       });
       expectNothingProposed(peer, isBusy ? 1 : 0, PROPERTY, what);
     }
-    if (context.setting(READY_PADDING) > 0) await busyLeaderOfTwoHandsOver(context);
+    if (context.setting(PADDING) > 0) await busyLeaderOfTwoHandsOver(context);
   },
 });

@@ -1,3 +1,4 @@
+import { ONE_PHASE_KEYS_MAX } from '#cluster/client/transactions/one-phase-commit';
 import { MAX_KEY_BYTES } from '#kit/limits';
 import { nearValues } from '#grader/parts/scenarios/near-duplicates';
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
@@ -10,7 +11,7 @@ import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-ra
 import { compareValues } from '#harness/checkers/compare';
 import { check, checkBytes, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, PADDING, among, padding } from '#harness/scenario/padding';
+import { MANY, PADDING, above, among, padding } from '#harness/scenario/padding';
 import { withArticle } from '#harness/verdict/with-article';
 import { bytesOf, compareBytes, equalBytes, printBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
@@ -24,14 +25,14 @@ import { RegionStore } from './region-store';
 import { VARIED_DEFAULTS } from './region-values';
 
 const PROPERTY = 'keys of a region';
-/** The largest command of a transaction is a one-phase commit. It has 4,096 keys, with two changes for each. */
-const KEYS_MAX = 11_000;
-/** With the largest padding, the values of a command have more than 5 MiB together. */
+/** The largest command of a transaction is a one-phase commit. It has two changes for each key. */
+const KEYS_MAX = above(2 * ONE_PHASE_KEYS_MAX);
+/** With the largest padding, the values of a command have more than 4 MiB together. */
 const VALUE_BYTES = 1024;
 
 export const keysInRegion = gradedTest('lab3b', 'keys-in-region', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, PADDING, CLUSTER_INPUTS],
+  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, CLUSTER_INPUTS],
   title: 'A put, a delete or a split is refused if its key is outside the region',
   points: 2,
   references: '',

@@ -4,7 +4,6 @@ import { EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { thesis } from '#grader/parts/scenarios/references';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
 import { describeConfChange } from '#kit/raft/message';
 import { encodeCommand } from '#kit/store/command';
 import { withRemoved } from '#kit/store/region';
@@ -21,7 +20,7 @@ const PROPERTY = 'removed peer';
 
 export const ownRemoval = gradedTest('lab3b', 'own-removal', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, PADDING],
+  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS],
   title: 'A removed peer writes a tombstone. Its store discards the region only after the tombstone is on disk',
   points: 2,
   references: thesis('section 4.2.2'),

@@ -2,9 +2,9 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { INDEX_OFFSET } from '#grader/parts/scenarios/settings';
 import type { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import { thesis } from '#grader/parts/scenarios/references';
-import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { describeConfChange } from '#kit/raft/message';
 import { decodeCommand, encodeCommand } from '#kit/store/command';
 import { EntryType } from '#kit/wire/raft';
@@ -21,7 +21,7 @@ const PROPERTY = 'proposing a change of peers';
 
 export const proposingChanges = gradedTest('lab3b', 'propose-change-peer', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, INDEX_OFFSET, READY_PADDING],
+  settings: [...VARIED_DEFAULTS.settings, INDEX_OFFSET],
   title: 'A valid change of peers is proposed to Raft as a membership change. An invalid change is refused at once',
   points: 2,
   references: thesis('section 4.1'),
@@ -34,7 +34,7 @@ export const proposingChanges = gradedTest('lab3b', 'propose-change-peer', {
     testCase('A change that Raft refuses is answered with adminRefused', refusedByRaft),
     testCase('During a leadership transfer, a change is answered with NotLeader', whileTransferring),
     testCase('A busy leader proposes a change, however often it was refused before', busyLeaderProposesChange, {
-      onlyWith: READY_PADDING,
+      onlyWith: PADDING,
     }),
   ],
 });
@@ -52,7 +52,7 @@ async function entryOfChange(context: ScenarioContext): Promise<void> {
     const store = await RegionStore.start(context);
     const region = store.values.region(makeRegion());
     const peer = await store.variedPeer(region);
-    peer.startAfter(context.setting(INDEX_OFFSET));
+    peer.startAfter(context.setting(INDEX_OFFSET) + peer.raft.status().lastIndex);
     const command = store.variedCommand(peer, request);
     const asked = command.adminRequest!.changePeer!;
     const change = { changeType: asked.changeType, nodeId: asked.peer!.id };

@@ -3,9 +3,9 @@ import { awkwardRanges } from '#grader/parts/scenarios/awkward-data';
 import { extremeTriples } from '#grader/parts/scenarios/regions/extreme-bounds';
 import { EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { printBoth } from '#harness/checkers/difference';
-import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { printBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import { decodeCommand, encodeCommand } from '#kit/store/command';
@@ -23,7 +23,7 @@ const PROPERTY = 'proposing a split';
 
 export const proposingSplits = gradedTest('lab3b', 'propose-split', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS, READY_PADDING],
+  settings: [...VARIED_DEFAULTS.settings, EXTREME_KEYS],
   title:
     'A valid split is proposed like a put. A split at the start key, or with the wrong number of new peer ids, is ' +
     'refused',
@@ -37,7 +37,7 @@ export const proposingSplits = gradedTest('lab3b', 'propose-split', {
     testCase('During a leadership transfer, a split is answered with NotLeader', whileTransferring),
     testCase('With extreme keys, a split is refused only at the start', extremeKeys, { onlyWith: EXTREME_KEYS }),
     testCase('A busy leader proposes a split, however often it was refused before', busyLeaderProposesSplit, {
-      onlyWith: READY_PADDING,
+      onlyWith: PADDING,
     }),
   ],
 });

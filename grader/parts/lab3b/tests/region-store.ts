@@ -1,12 +1,12 @@
 import { repeated } from '#grader/parts/scenarios/raft/fake-messages';
-import { APPLIED_STATE } from '#grader/parts/scenarios/store/applied-state';
+import { APPLIED_STATE, expectIndex } from '#grader/parts/scenarios/store/applied-state';
 import { putOperation } from '#grader/parts/scenarios/store/commands';
 import { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import { printRegion } from '#grader/parts/scenarios/store/read-disk';
 import { ScriptedStore } from '#grader/parts/scenarios/store/scripted-store';
 import { checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, PADDING_MAX, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import { frozen, share } from '#harness/simulation/own-data';
 import { makeEntry } from '#kit/raft/message';
@@ -26,7 +26,9 @@ import { AdminCmdType, type AdminRequest, type AdminResponse, type RaftCmdReques
 import { addsToBatch, commandFacts } from '#harness/trace/record-facts';
 
 import { expectAnswerOf, expectResponseTo } from './answer-fields';
+import { Backlog } from './backlog';
 import { FakeRegionPeer } from './fake-region-peer';
+import { PaddedCommands } from './padded-commands';
 import { RegionValues } from './region-values';
 import { adminFor, copyRegion } from './regions';
 
@@ -48,19 +50,32 @@ export interface Applied {
   readonly finish: () => Promise<void>;
 }
 
-/** A store with fake peers whose regions change. It calls the solution's functions as the real host does. */
+/**
+ * A store with fake peers whose regions change. It calls the solution's functions as the real host does.
+ *
+ * With padding, a write has many more keys when its epoch is checked, many proposals wait during each call, and the
+ * batch of an admin command has the operations of many earlier entries. A case sees none of these.
+ */
 export class RegionStore {
   /** Fails the run if the last error of `checkEpoch` has changed. */
   private checkLastError = share({});
+  private readonly backlogs = new Map<FakeRegionPeer, Backlog>();
+  private readonly commands: PaddedCommands;
 
   private constructor(
     readonly scripted: ScriptedStore,
     readonly values: RegionValues,
-    private readonly context: ScenarioContext,
-  ) {}
+    private readonly padding: (name: string, largest?: number) => number,
+  ) {
+    this.commands = new PaddedCommands(this.padding('other requests of a command', MANY));
+  }
 
-  static async start(context: ScenarioContext): Promise<RegionStore> {
-    return new RegionStore(await ScriptedStore.start(context, { isCrowded: false }), new RegionValues(context), context);
+  /** @param largestPadding a lower limit, for a case with very many calls */
+  static async start(context: ScenarioContext, { largestPadding = PADDING_MAX } = {}): Promise<RegionStore> {
+    const scripted = await ScriptedStore.start(context, { isCrowded: false });
+    const amount = (name: string, largest = PADDING_MAX): number =>
+      padding(context, name, Math.min(largest, largestPadding));
+    return new RegionStore(scripted, new RegionValues(context), amount);
   }
 
   get disk(): ScriptedStore['disk'] {
@@ -70,6 +85,7 @@ export class RegionStore {
   /** Creates a peer that leads term 1, and writes its records to this store's disk. */
   async peer(region: Region, storeId = 1): Promise<FakeRegionPeer> {
     const peer = this.host(new FakeRegionPeer(region, storeId));
+    this.backlogs.set(peer, new Backlog(peer, this.padding('waiting proposals')));
     await this.scripted.engine.write([putRegion(region), putApplyState(region.id, peer.applyState)], { sync: true });
     return peer;
   }
@@ -101,7 +117,8 @@ export class RegionStore {
    */
   checkEpoch(region: Region, command: RaftCmdRequest): RegionError | undefined {
     this.scripted.reportProgress();
-    const error = this.callCheckEpoch(region, frozen(copyRegion(region)), frozen(command));
+    const padded = this.commands.pad(region, frozen(command));
+    const error = this.callCheckEpoch(region, frozen(copyRegion(region)), frozen(padded));
     this.checkLastError('checkEpoch');
     if (error !== undefined) this.checkLastError = share({ 'an earlier error': error });
     return error;
@@ -139,8 +156,12 @@ export class RegionStore {
     if (type === AdminCmdType.ChangePeer) return this.propose(peer, command, 'proposeChangePeer', callback);
     if (type === AdminCmdType.Split) return this.propose(peer, command, 'proposeSplit', callback);
     if (type === AdminCmdType.TransferLeader) return this.propose(peer, command, 'transferLeader', callback);
-    this.scripted.proposeFor(peer, command, callback);
+    this.backlogOf(peer).whileProposing('proposeCommand', () => this.scripted.proposeFor(peer, command, callback));
     return callback;
+  }
+
+  private backlogOf(peer: FakeRegionPeer): Backlog {
+    return this.backlogs.get(peer) ?? new Backlog(peer, 0);
   }
 
   private propose(
@@ -160,7 +181,7 @@ export class RegionStore {
     };
     const checkBytes = share({ 'peer.region': peer.region, command });
     const before = peer.raft.entries.length;
-    functions[name]()(peer.view, command, callback.view());
+    this.backlogOf(peer).whileProposing(name, () => functions[name]()(peer.view, command, callback.view()));
     callback.mayTakeEffect = peer.raft.entries.length > before;
     checkBytes(name);
     notes.returned([peer], name);
@@ -168,15 +189,11 @@ export class RegionStore {
     return callback;
   }
 
-  /**
-   * Directly calls the solution's function that applies the command. With padding, the batch already has the operations
-   * of earlier entries. The result has only the operations that the function has added.
-   */
+  /** Directly calls the solution's function that applies the command. */
   apply(peer: FakeRegionPeer, request: NonNullable<RaftCmdRequest['adminRequest']>): Applied {
     const command = adminFor(peer.region, request);
     const { notes, engine } = this.scripted;
-    const earlier = padding(this.context, 'earlier operations in the batch');
-    const whole = repeated(EARLIER_OPERATION, earlier);
+    const batch: WriteOperation[] = [];
     notes.calls(
       peer,
       () => `applyAdmin ${describeCommand(encodeCommand(command))}`,
@@ -184,10 +201,7 @@ export class RegionStore {
     );
     const type = request.changePeer === undefined ? EntryType.EntryNormal : EntryType.EntryConfChange;
     const entry = makeEntry(peer.raft.term, peer.applyState.appliedIndex + 1, encodeCommand(command), type);
-    const { response, afterWrite } = this.applyAdmin(peer, entry, command, whole);
-    const batch = whole.filter((operation) => operation !== EARLIER_OPERATION);
-    const lead = 'An admin command was applied. Expected as the number of earlier operations in its batch';
-    checkEqual(whole.length - batch.length, earlier, APPLIED_STATE, lead);
+    const { response, afterWrite } = this.applyAdmin(peer, entry, command, batch);
     notes.returned([peer], () => addsToBatch(batch));
     const finish = async (): Promise<void> => {
       await engine.write(batch, { sync: false });
@@ -209,8 +223,15 @@ export class RegionStore {
     batch: WriteOperation[],
   ): AppliedAdmin {
     const checkBytes = share({ 'peer.region': peer.region, entry });
-    const applied = this.callApply(peer, entry, command, batch);
-    checkBytes(command.adminRequest?.split === undefined ? 'applyChangePeer' : 'applySplit');
+    const name = command.adminRequest?.split === undefined ? 'applyChangePeer' : 'applySplit';
+    const earlier = this.padding('earlier operations in the batch');
+    const whole = earlier === 0 ? batch : repeated(EARLIER_OPERATION, earlier).concat(batch);
+    const applied = this.backlogOf(peer).whileApplying(name, () => this.callApply(peer, entry, command, whole));
+    const own = whole.filter((operation) => operation !== EARLIER_OPERATION);
+    const lead = 'An admin command was applied. Expected as the number of earlier operations in its batch';
+    checkEqual(whole.length - own.length, earlier, APPLIED_STATE, lead);
+    batch.splice(0, batch.length, ...own);
+    checkBytes(name);
     // Requests can get the new region while the batch is written, so `afterWrite` must not change it.
     frozen(peer.region);
     expectResponseTo(command.adminRequest!, applied.response);
@@ -233,7 +254,14 @@ export class RegionStore {
 
   /** Runs one round of readies, which appends the proposed entries. */
   handle(...peers: readonly FakeRegionPeer[]): Promise<void> {
+    for (const peer of peers) this.backlogOf(peer).finish();
     return this.scripted.handle(...peers);
+  }
+
+  /** Checks that the peer has applied the first `count` entries of the case. */
+  expectApplied(peer: FakeRegionPeer, count: number, when: string): void {
+    const { lastIndex } = peer.raft.status();
+    expectIndex(this.scripted, peer, lastIndex - peer.raft.entries.length + count, when);
   }
 
   /** Gets a change of peers as far as `stage`, without the solution's `proposeChangePeer`. */

@@ -7,7 +7,7 @@ import { KEY_PREFIX, TERM_OFFSET, withPrefix } from '#grader/parts/scenarios/set
 import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { PADDING, padding } from '#harness/scenario/padding';
 import type { Peer, Region, RegionEpoch } from '#kit/wire/meta';
 import type { AdminRequest } from '#kit/wire/raft-command';
 
@@ -15,7 +15,7 @@ import type { AdminRequest } from '#kit/wire/raft-command';
 export const VARIED_DEFAULTS = {
   ...SCRIPTED_DEFAULTS,
   seeds: 3,
-  settings: [{ ...KEY_PREFIX, values: [40, 1_100] }, ID_FACTOR, EPOCH_OFFSET, TERM_OFFSET, EXTRA_PEERS],
+  settings: [{ ...KEY_PREFIX, values: [40, 1_100] }, ID_FACTOR, EPOCH_OFFSET, TERM_OFFSET, EXTRA_PEERS, PADDING],
 };
 
 /** A real region has a few peers, but `maxReplicas` has no upper limit. */

@@ -5,7 +5,6 @@ import { ALL_FIELDS } from '#grader/parts/scenarios/settings';
 import { printBytes } from '#kit/bytes';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
 import { NO_KEYS, peerOnStore } from '#kit/store/region';
 import type { Peer, Region } from '#kit/wire/meta';
 import type { AdminRequest } from '#kit/wire/raft-command';
@@ -23,7 +22,7 @@ const PROPERTY = 'removed right half';
 
 export const removedRightHalf = gradedTest('lab3b', 'removed-right-half', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, ALL_FIELDS, PADDING],
+  settings: [...VARIED_DEFAULTS.settings, ALL_FIELDS],
   title: "If the right half's peer was already removed, a split writes a tombstone and discards the right half's keys",
   points: 1,
   references: '',

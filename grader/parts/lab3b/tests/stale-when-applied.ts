@@ -1,8 +1,8 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { expectIndex } from '#grader/parts/scenarios/store/applied-state';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import type { Region } from '#kit/wire/meta';
 import { alwaysUnsafe } from '#harness/verdict/cause';
@@ -32,6 +32,7 @@ export const staleWhenApplied = gradedTest('lab3b', 'stale-when-applied', {
   title:
     "A command that becomes stale before it is applied has no effect. The command's error contains the current region",
   points: 2,
+  settings: [PADDING],
   references: '',
   docsAnchor: 'checked-twice',
   cases: () => [
@@ -95,7 +96,7 @@ async function afterSplit(context: ScenarioContext): Promise<void> {
   compaction.expectDone('it depends on no number of the epoch');
   const when = 'A put of "k", a split at "g", puts of "k" and "e" and a second split were applied in one round';
   expectOnly(store, ['k', 'before'], when);
-  expectIndex(store.scripted, peer, peer.raft.entries.length, when);
+  store.expectApplied(peer, peer.raft.entries.length, when);
   expectHosted(regionRecord(store.disk.tree, 7)?.region, left, PROPERTY, `${when}. The record of the region`);
 }
 
@@ -113,7 +114,7 @@ async function inLaterRound(context: ScenarioContext): Promise<void> {
     PROPERTY,
   );
   await store.handle(peer);
-  peer.raft.commit(1);
+  peer.raft.commit(peer.raft.hardState.commit + 1);
   await store.handle(peer);
   stale.expectNothingYet('its entry is not committed');
   const left = leftHalf(region, split.split!.splitKey);
@@ -180,7 +181,7 @@ async function afterChange(context: ScenarioContext): Promise<void> {
     PROPERTY,
     'A peer was added, and a split with the confVer before it was applied. The region of the peer',
   );
-  expectIndex(store.scripted, peer, 3, 'Three entries were applied, and the last one was not valid any more');
+  store.expectApplied(peer, 3, 'Three entries were applied, and the last one was not valid any more');
 }
 
 /** A change of peers depends on the version too, and the split has raised it. */

@@ -1,9 +1,9 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { thesis } from '#grader/parts/scenarios/references';
-import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import { quantity } from '#kit/quantity';
 import { AdminCmdType } from '#kit/wire/raft-command';
 
@@ -18,7 +18,7 @@ const PROPERTY = 'transfer command';
 
 export const transferring = gradedTest('lab3b', 'transfer-command', {
   ...VARIED_DEFAULTS,
-  settings: [...VARIED_DEFAULTS.settings, CLUSTER_INPUTS, READY_PADDING],
+  settings: [...VARIED_DEFAULTS.settings, CLUSTER_INPUTS],
   title:
     'A transfer command is answered at once, without a proposal. If the target is unknown, the leader does not change',
   points: 1,
@@ -32,7 +32,7 @@ export const transferring = gradedTest('lab3b', 'transfer-command', {
       onlyWith: CLUSTER_INPUTS,
     }),
     testCase('A busy leader starts a transfer, however many have failed', busyLeaderTransfers, {
-      onlyWith: READY_PADDING,
+      onlyWith: PADDING,
     }),
   ],
 });

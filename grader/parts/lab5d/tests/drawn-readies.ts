@@ -12,7 +12,7 @@ import { HEALED_WITHIN_MS } from '#grader/parts/scenarios/store/simulate-cluster
 import { type Basis, basisOf, checkPersisted } from '#harness/checkers/raft/invariants/persisted-before-sent';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { padding } from '#harness/scenario/padding';
+import { MANY, PADDING, PADDING_MAX, padding } from '#harness/scenario/padding';
 import { describeReady } from '#harness/trace/describe-ready';
 import { RaftDisk, type Unpersisted } from '#harness/scenario/raft/raft-disk';
 import { leavesGap, misplacesCommand } from '#harness/scenario/replicator/replicator-checks';
@@ -34,7 +34,7 @@ import { FakeStores } from './fake-stores';
 const EVENTS = purpose('replicators: events of one store');
 const EVENT_COUNT = 120;
 const EVENTS_AFTER_LARGE_READY = 20;
-const APPENDS_MAX = 1_100;
+const [BURST_RUNS, EVENTS_WITH_BURSTS] = [16, 50];
 const SYNC_MS_MAX = 5_500;
 const SHORT_SYNC_MS = 0.25;
 const TICK_MS = 50;
@@ -51,6 +51,24 @@ export async function drawnReadies(context: ScenarioContext): Promise<void> {
   await store.finish();
 }
 
+/** The same events, but some appends have many entries, and some messages and commands come in bursts. */
+export async function drawnBursts(context: ScenarioContext): Promise<void> {
+  const size = padding(context, 'entries, messages or commands in a burst', MANY);
+  if (size === 0) return;
+  // Only one seed of a grade has large bursts, so it needs several runs to meet each kind of ready.
+  const runs = Math.max(1, Math.floor((BURST_RUNS * context.setting(PADDING)) / PADDING_MAX));
+  for (let run = 1; run <= runs; run++) {
+    const draws = new Draws(context, EVENTS, 1 + run);
+    const store = new DrawnStore(context, await loadCode(context), draws);
+    context.describe = () => store.describe();
+    for (const _ of draws.steps('events with bursts', EVENTS_WITH_BURSTS)) {
+      store.drawEvent(draws.oneIn(3) ? size : 0);
+      await context.simulation.sleep(1);
+    }
+    await store.finish();
+  }
+}
+
 /**
  * A sync takes very long. Meanwhile a store that was far behind receives many small appends, a large one, and a vote
  * request, which all end up in one ready.
@@ -63,7 +81,7 @@ export async function largeReady(context: ScenarioContext): Promise<void> {
   context.describe = () => store.describe();
   store.receiveAppends(1, 1);
   await context.simulation.sleep(1);
-  store.receiveAppends(padding(context, 'appends', APPENDS_MAX), 1);
+  store.receiveAppends(padding(context, 'appends', MANY), 1);
   store.receiveAppends(1, entries);
   store.receiveVoteRequest();
   await store.wait(padding(context, 'milliseconds of a sync', SYNC_MS_MAX));
@@ -104,22 +122,32 @@ class DrawnStore {
     this.replicator = new ReplicatorClass(this.host());
   }
 
-  drawEvent(): void {
+  /** @param burst the number of additional commands, entries or messages that the event brings */
+  drawEvent(burst = 0): void {
     const { draws, node, others } = this;
     if (this.syncs.length > 0 && draws.oneIn(3)) return this.syncs.shift()!();
     const { role } = node.status();
     const response = draws.oneIn(4) ? undefined : others.response();
     if (response !== undefined) this.step(response);
     else if (role === 'leader' && !draws.oneIn(4)) {
-      this.note(() => 'a command arrives');
-      this.waiting++;
+      this.note(() => (burst === 0 ? 'a command arrives' : `${1 + burst} commands arrive`));
+      this.waiting += 1 + burst;
     } else if (role === 'follower' && draws.oneIn(10)) {
       this.note(() => 'the node campaigns');
       node.campaign();
-    } else if (role !== 'candidate' || draws.oneIn(3))
-      this.step(draws.oneIn(2) ? others.voteRequest() : others.fromLeader());
+    } else if (role !== 'candidate' || draws.oneIn(3)) this.receiveRequest(burst);
     if (node.status().role !== 'leader') this.waiting = 0;
     this.replicator.wake();
+  }
+
+  private receiveRequest(burst: number): void {
+    const { draws, others } = this;
+    // A stalled link delivers many copies of a message at once, and each gets a response.
+    const copies = burst > 0 && draws.oneIn(3) ? burst : 0;
+    const message = draws.oneIn(2) ? others.voteRequest() : others.fromLeader(undefined, burst - copies);
+    this.step(message);
+    if (copies > 0) this.note(() => `${quantity(copies, 'copy', 'copies')} of that message`);
+    for (let i = 0; i < copies; i++) this.node.step(message);
   }
 
   receiveAppends(count: number, entriesPerAppend: number): void {
@@ -218,6 +246,11 @@ class DrawnStore {
     const { index } = this.node.propose(bytesOf('command'));
     this.waiting -= count;
     for (let i = 0; i < count; i++) this.pending.push(index);
+    check(
+      this.pending.length <= EVENT_COUNT,
+      'memory for commands',
+      () => `Store 1 has memory for ${EVENT_COUNT} pending commands, but has proposed ${this.pending.length}.`,
+    );
   }
 
   private persist(changes: Unpersisted): Promise<void> {

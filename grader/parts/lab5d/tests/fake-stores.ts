@@ -63,8 +63,9 @@ export class FakeStores {
   /**
    * An append or a heartbeat of a fake leader. A new leader can replace entries that are not committed.
    * @param count the number of entries, of which all or all but the last are committed. Default: drawn
+   * @param more the number of entries that are added to a drawn number
    */
-  fromLeader(count?: number): Message {
+  fromLeader(count?: number, more = 0): Message {
     const isNew =
       this.leader.term < Math.max(1, this.node.status().term) || (count === undefined && this.draws.oneIn(6));
     if (isNew) this.elect();
@@ -72,7 +73,7 @@ export class FakeStores {
     if (!isNew && count === undefined && this.draws.oneIn(5))
       return makeMessage(MessageType.MsgHeartbeat, 1, { from, term });
     const previous = { index: terms.length, logTerm: terms.at(-1) ?? 0 };
-    const entries = Array.from({ length: count ?? this.draws.between(isNew ? 1 : 0, 2) }, (): Entry => ({
+    const entries = Array.from({ length: count ?? more + this.draws.between(isNew ? 1 : 0, 2) }, (): Entry => ({
       entryType: EntryType.EntryNormal,
       index: terms.push(term),
       term,

@@ -6,7 +6,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { PADDING } from '#harness/scenario/padding';
 
 import { type ReplicatorSimulation, simulateReplicators } from './scenarios/simulate-replicators';
-import { drawnReadies, largeReady } from './drawn-readies';
+import { drawnBursts, drawnReadies, largeReady } from './drawn-readies';
 
 const UNTIL_MS = 2_500;
 
@@ -79,7 +79,7 @@ export const simulations: readonly SimulatedTest[] = [
       coveragePoints: ['a store crashed', 'a node restarted'],
       docsAnchor: 'linearizability',
     },
-    { afterwards: [drawnReadies, largeReady] },
+    { afterwards: [drawnReadies, largeReady, drawnBursts] },
   ),
   simulation(
     'everything',
