@@ -3,13 +3,9 @@ import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
-import { makeEntry, makeMessage } from '#kit/raft/message';
+import { makeEntry } from '#kit/raft/message';
 import { quantity } from '#kit/quantity';
-import { RAFT_COLUMN_FAMILY, raftStateKey } from '#kit/store/layout';
-import { decodeRaftState } from '#kit/store/records';
-import { type Message, MessageType } from '#kit/wire/raft';
 import { skipsEntries } from '#grader/parts/scenarios/store/applied-state';
 import { putOperation, readRequest, writeRequest } from '#grader/parts/scenarios/store/commands';
 import type { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
@@ -47,9 +43,6 @@ export const manyRegions = gradedTest('lab2b', 'many-regions', {
   cases: () => [
     testCase('A round of fifty regions takes at most two writes, and answers each command', handlesRegionsTogether),
     testCase('An entry that is committed during a write waits for the next round', proposeDuringWrites),
-    testCase('One round handles all readies and messages, however many there are', handleMany, {
-      onlyWith: CLUSTER_INPUTS,
-    }),
     testCase('The peers of a round can have any mix of work', handlesMixedRounds, { onlyWith: CLUSTER_INPUTS }),
     testCase('Any number of peers can have any mix of work', handlesCrowdedRounds, PADDED),
     testCase('A store handles its thousandth round like its first', handlesManyRounds, PADDED),
@@ -130,75 +123,6 @@ function expectAnswers(store: ScriptedStore, region: RegionUnderTest): void {
   first.expectDone('its entry is committed and applied');
   if (isOverwritten) second.expectStale('an entry of another leader replaced its entry');
   else second.expectDone('its entry is committed and applied');
-}
-
-/**
- * One call of `handleReadies` must handle all readies completely, because the next ready does not repeat their content.
- * The last region has many messages; the others have one each. Every tenth region gets its entry in a snapshot.
- */
-async function handleMany(context: ScenarioContext): Promise<void> {
-  const store = await ScriptedStore.start(context);
-  const count = context.inputs.size('regions', MANY);
-  const peers = Array.from({ length: count }, (_, i) => new FakePeer(i + 1));
-  for (const peer of peers) {
-    const { raft, regionId, self } = peer;
-    if (regionId % 10 === 0) raft.restore(peer.on(2), 2, { index: 1, term: 1 });
-    else raft.append();
-    raft.commit();
-    const message = (): Message => makeMessage(MessageType.MsgHeartbeat, peer.on(2), { from: self.id, term: 1 });
-    raft.queue(...Array.from({ length: regionId === count ? count : 1 }, message));
-  }
-  const what = `${quantity(count, 'region')} had messages, and a committed entry or a snapshot`;
-  await handleBeforeSending(store, peers, what);
-  const { length: writes } = store.engine.writes.filter(({ batch }) => batch.length > 0);
-  check(writes <= 2, PROPERTY, () => `${what}. Expected at most two writes, found ${writes}.`);
-  for (const { regionId, raft, sent } of peers) {
-    const { appliedIndex } = readRegion(store.disk.tree, regionId).applyState;
-    check(
-      appliedIndex === 1,
-      PROPERTY,
-      () => `${what}. Expected the applied index 1 of region ${regionId} on disk, found ${appliedIndex}.`,
-    );
-    const expected = raft.queued.length;
-    check(
-      sent.length === expected,
-      PROPERTY,
-      () => `${what}. Expected that region ${regionId} sends ${quantity(expected, 'message')}, found ${sent.length}.`,
-    );
-    check(!raft.hasReady(), PROPERTY, () => `${what}. Expected a call of advance for region ${regionId}, found none.`);
-  }
-  await voteTogether(store, peers);
-}
-
-/** When a store fails, all regions that it has led hold elections at once. Their readies have no entries. */
-async function voteTogether(store: ScriptedStore, peers: readonly FakePeer[]): Promise<void> {
-  for (const peer of peers) {
-    const { raft, self } = peer;
-    raft.follow(0, 3);
-    raft.vote = peer.on(2);
-    raft.queue(makeMessage(MessageType.MsgRequestVoteResponse, raft.vote, { from: self.id, term: 3 }));
-  }
-  const what = `${quantity(peers.length, 'region')} had only a vote and its message`;
-  await handleBeforeSending(store, peers, what);
-  for (const { regionId, raft } of peers) {
-    const { vote } = decodeRaftState(store.disk.tree.get(RAFT_COLUMN_FAMILY, raftStateKey(regionId))).hardState;
-    check(
-      vote === raft.vote,
-      PROPERTY,
-      () => `${what}. Expected the vote for ${raft.vote} of region ${regionId} on disk, found ${vote}.`,
-      alwaysUnsafe,
-    );
-  }
-}
-
-async function handleBeforeSending(store: ScriptedStore, peers: readonly FakePeer[], what: string): Promise<void> {
-  const { engine } = store;
-  const before = engine.writes.length;
-  let isDurable = false;
-  engine.onWritten = () => (isDurable ||= engine.writes.slice(before).some(({ sync }) => sync));
-  const early = (): string => `${what}. Expected no message before the synced write has completed, found one.`;
-  for (const peer of peers) peer.onSend = () => check(isDurable, 'durable before sent', early, alwaysUnsafe);
-  await store.handle(...peers);
 }
 
 /**

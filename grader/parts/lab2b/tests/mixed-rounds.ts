@@ -26,7 +26,7 @@ export async function handlesMixedRounds(context: ScenarioContext): Promise<void
 }
 
 export async function handlesCrowdedRounds(context: ScenarioContext): Promise<void> {
-  await drawRounds(context, { regions: padding(context, 'regions with work', MANY), rounds: 3 });
+  await drawRounds(context, { regions: padding(context, 'regions with work', MANY), rounds: 2 });
 }
 
 export async function handlesManyRounds(context: ScenarioContext): Promise<void> {

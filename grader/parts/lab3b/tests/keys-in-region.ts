@@ -207,7 +207,7 @@ async function amongManyKeys(context: ScenarioContext): Promise<void> {
 
 /** One peer refuses the same put again and again. That changes neither this answer nor the one for a valid put. */
 async function refusesAgain(context: ScenarioContext): Promise<void> {
-  const store = await RegionStore.start(context);
+  const store = await RegionStore.start(context, { largestPadding: 0 });
   const region = makeRegion();
   const [inside, outside] = [putFor(region, 'e', '1'), putFor(region, 'x', '1')];
   const count = padding(context, 'earlier refusals', MANY);

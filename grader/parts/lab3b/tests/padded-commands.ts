@@ -1,5 +1,4 @@
 import { fillerKeys } from '#grader/parts/scenarios/regions/filler-keys';
-import { type Place, among } from '#harness/scenario/padding';
 import { frozen } from '#harness/simulation/own-data';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteOperation } from '#kit/engine';
@@ -8,8 +7,8 @@ import type { RaftCmdRequest, Request } from '#kit/wire/raft-command';
 
 import { writeFor } from './regions';
 
-/** Some commands stay short, because a short command with extreme keys is a case, too. */
-const PLACES: readonly (Place | undefined)[] = ['before', 'around', 'behind', undefined];
+/** The share of the padding that comes before a case's requests. Some commands stay short, since that is a case too. */
+const SHARES_BEFORE = [1, 0.5, 0, undefined];
 
 /** Adds puts and deletes of keys in the region to writes. That does not change whether a write is valid. */
 export class PaddedCommands {
@@ -20,12 +19,15 @@ export class PaddedCommands {
 
   pad(region: Region, command: RaftCmdRequest): RaftCmdRequest {
     const { requests } = command;
-    if (this.count === 0 || (requests[0]?.put ?? requests[0]?.delete) === undefined) return command;
-    const place = PLACES[this.turn++ % PLACES.length];
-    if (place === undefined) return command;
+    const isWrite = (requests[0]?.put ?? requests[0]?.delete) !== undefined;
+    if (!isWrite || requests.length >= this.count) return command;
+    const share = SHARES_BEFORE[this.turn++ % SHARES_BEFORE.length];
+    if (share === undefined) return command;
     if (!this.fillers.has(region)) this.fillers.set(region, fillerRequests(region, this.count));
+    const fillers = this.fillers.get(region)!;
+    const padded = fillers.toSpliced(Math.floor(share * fillers.length), 0, ...requests);
     // All requests are frozen already, and a frozen list is not searched for more objects to freeze.
-    return { ...command, requests: Object.freeze(among(requests, this.fillers.get(region)!, place)) as Request[] };
+    return { ...command, requests: Object.freeze(padded) as Request[] };
   }
 }
 
@@ -34,5 +36,6 @@ function fillerRequests(region: Region, count: number): readonly Request[] {
     const cf = DATA_COLUMN_FAMILIES[i % DATA_COLUMN_FAMILIES.length]!;
     return i % 2 === 0 ? { type: 'put', cf, key, value: key } : { type: 'delete', cf, key };
   });
-  return frozen(writeFor(region, ...batch).requests);
+  // Node.js copies a frozen list slowly, so only its items are frozen.
+  return writeFor(region, ...batch).requests.map(frozen);
 }

@@ -194,6 +194,15 @@ class DrawnStore {
         `it has applied ${quantity(this.applied, 'entry', 'entries')}.`
       );
     });
+    const replaced = node.inspect().log.entries.find(({ index, term }) => !disk.has(index, term));
+    check(
+      replaced === undefined,
+      'persisted before sent',
+      () =>
+        `All syncs have ended. Expected entry ${replaced!.index} of term ${replaced!.term} on the disk of store 1, ` +
+        `found term ${disk.termAt(replaced!.index)} there.`,
+      alwaysUnsafe,
+    );
   }
 
   describe(): string {

@@ -66,8 +66,10 @@ export class FakeStores {
    * @param more the number of entries that are added to a drawn number
    */
   fromLeader(count?: number, more = 0): Message {
+    // Long appends are rare, so they come from a new leader more often. Otherwise none might replace an entry.
     const isNew =
-      this.leader.term < Math.max(1, this.node.status().term) || (count === undefined && this.draws.oneIn(6));
+      this.leader.term < Math.max(1, this.node.status().term) ||
+      (count === undefined && this.draws.oneIn(more > 0 ? 2 : 6));
     if (isNew) this.elect();
     const { id: from, term, terms } = this.leader;
     if (!isNew && count === undefined && this.draws.oneIn(5))
