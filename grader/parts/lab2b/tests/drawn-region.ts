@@ -119,6 +119,8 @@ export class DrawnRegion {
     for (const command of [this.longWrite(), this.largeWrite(), readCommand(this.header())]) {
       const stale = { ...command, header: header(peer.regionId, 1) };
       if (raft.role === 'leader') this.send(stale, `A command for term 1, ${what}`).expectStale('term 1 has ended');
+      // A read may share an earlier entry, so it need not notice a transfer.
+      if (raft.role === 'leader' && command.requests[0]!.snap !== undefined) continue;
       raft.isTransferring = raft.role === 'leader';
       const named = this.send(command, `A command, ${what}`).expectNotLeader('Raft cannot accept it').leader?.id;
       const leader = raft.isTransferring ? 0 : raft.leader;

@@ -35,7 +35,7 @@ export class IdlePeers {
     for (const name of ['send', 'advance'] as const) {
       const wrong = this.peers.find(({ calls }) => calls[name] !== 1);
       if (wrong === undefined) continue;
-      const what = `The round also had idle peers, such as that of region ${wrong.view.regionId}, with one message each`;
+      const what = `The round also had region ${wrong.view.regionId}, whose ready had just one message`;
       checkEqual(wrong.calls[name], 1, 'group commit', `${what}. Expected as the number of its calls of ${name}`);
     }
   }
