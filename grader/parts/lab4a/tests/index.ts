@@ -1,5 +1,6 @@
 import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { withPadding } from '#grader/parts/scenarios/mvcc/real-sizes';
 
 import { bytesOnDisk, onlyTheBatch } from './batches';
 import { locks } from './locks';
@@ -8,7 +9,7 @@ import { randomHistories } from './random-histories';
 import { newestRecord, ownRecord } from './records-of-a-key';
 import { deletesAreVersions, readByTimestamp, rollbacksAndLocks } from './versions';
 
-export const tests: readonly GradedTest[] = checkDetailsOnlyIn({ 'open handles': [openIterators] }, [
+const TESTS = checkDetailsOnlyIn({ 'open handles': [openIterators] }, [
   bytesOnDisk,
   locks,
   readByTimestamp,
@@ -20,3 +21,5 @@ export const tests: readonly GradedTest[] = checkDetailsOnlyIn({ 'open handles':
   openIterators,
   randomHistories,
 ]);
+
+export const tests: readonly GradedTest[] = withPadding(TESTS);

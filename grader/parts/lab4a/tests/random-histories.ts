@@ -89,7 +89,7 @@ async function readAfterHistory(context: ScenarioContext): Promise<void> {
   const region = await MvccRegion.start(context, recordsOf(model));
   const keys = context.inputs.some('keys', allKeys);
   for (const _ of draws.steps('readers', READERS)) {
-    const startTimestamp = base + BigInt(draws.below(Number(end - base)));
+    const startTimestamp = base + data.step * BigInt(draws.below(Number((end - base) / data.step)));
     await expectReads(region, model, keys, startTimestamp);
   }
   if (data.hasClusterInputs) await readNewest(region, model, keys);
@@ -239,14 +239,14 @@ function randomRegion(
   const open: { keys: Uint8Array[]; startTimestamp: bigint }[] = [];
   const endOne = (): void => {
     const [{ keys, startTimestamp }] = open.splice(draws.below(open.length), 1) as [(typeof open)[number]];
-    const committed = commit(model, { keys, startVersion: startTimestamp, commitVersion: ++now });
+    const committed = commit(model, { keys, startVersion: startTimestamp, commitVersion: (now += data.step) });
     if (committed === undefined || draws.oneIn(4)) for (const key of keys) model = rollback(model, key, startTimestamp);
     else model = committed;
     stages.push({ model, now });
   };
   for (const i of steps) {
     const keys = draws.some(allKeys, draws.between(1, 3));
-    const startTimestamp = ++now;
+    const startTimestamp = (now += data.step);
     const mutations = keys.map((key) => ({
       key,
       op: Op[draws.weighted(OP_WEIGHTS)],
@@ -263,5 +263,5 @@ function randomRegion(
     open.push({ keys, startTimestamp });
     while (open.length > draws.below(OPEN_BOUND)) endOne();
   }
-  return { model, end: now + 2n, stages };
+  return { model, end: now + 2n * data.step, stages };
 }

@@ -11,10 +11,17 @@ import { printBytes } from '#kit/bytes';
 import { describeLock, describeWrite } from '#kit/mvcc/describe-mvcc';
 import type { Lock } from '#kit/mvcc/lock';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
-import type { CommittedWrite } from '#kit/mvcc/write';
+import { type CommittedWrite, decodeWrite } from '#kit/mvcc/write';
 import { describeBatch } from '#kit/store/describe-record';
 import { printTimestamp } from '#kit/timestamp';
 import type { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
+import { paddedHistory } from '#grader/parts/scenarios/mvcc/padded-history';
+import { type EntryRun, cursorsOf, paddedReader } from '#grader/parts/scenarios/mvcc/padded-reader';
+import { SMALL_CASE_MAX, keysOn } from '#grader/parts/scenarios/mvcc/situations';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { MANY, padding } from '#harness/scenario/padding';
+import { MemTree } from '#kit/engines/mem-tree';
+import { decodeVersionKey, versionRange } from '#kit/mvcc/keys';
 import type { Modules } from '#harness/simulation/modules';
 import { type CallNote, returns } from '#harness/trace/facts';
 
@@ -23,12 +30,19 @@ import { hidesConflict, hidesLock, isWrongOutcome, isWrongValue } from './harm';
 /** The functions of lab4a, with the transaction as their first argument. */
 export type MvccFunctions = Modules['#labs/lab4a/mvcc'];
 
-/** One transaction on a fresh snapshot of a region. The test calls the functions of a solution with it. */
+/** The number of padded transactions in each run, so that they take turns through the layouts of padding. */
+const TRANSACTIONS = new WeakMap<ScenarioContext, number>();
+
+/**
+ * One transaction on a fresh snapshot of a region. The test calls the functions of a solution with it. If the run has
+ * padding, the reader shows many more records of each key: see `paddedHistory`.
+ */
 export class ScriptedTransaction {
   readonly functions: MvccFunctions;
   readonly transaction: MvccTransaction;
   /** Each checks that a result is still the same. */
   private readonly rechecks: (() => void)[] = [];
+  private readonly padding: readonly EntryRun[];
 
   /** @param fault makes reads of the transaction fail. Default: all succeed */
   constructor(
@@ -37,7 +51,12 @@ export class ScriptedTransaction {
     private readonly fault?: ReadFault,
   ) {
     const transaction = region.transaction(startTimestamp);
-    this.transaction = { ...transaction, reader: fault?.wrap(transaction.reader) ?? transaction.reader };
+    const { context, store } = region;
+    this.padding = paddingOf(context, store.disk.tree, startTimestamp);
+    const data = { disk: store.disk.tree, otherKeys: MemTree.empty(), runs: this.padding };
+    const reader =
+      this.padding.length === 0 ? transaction.reader : paddedReader(context.simulation, transaction.reader, data);
+    this.transaction = { ...transaction, reader: fault?.wrap(reader) ?? reader };
     const notes = region.subject(`transaction ${printTimestamp(startTimestamp)}`, 'transaction');
     const state = (): { batch: string } => ({
       batch: this.transaction.batch.length === 0 ? '' : describeBatch(this.transaction.batch),
@@ -63,7 +82,18 @@ export class ScriptedTransaction {
 
   async expectMostRecentWrite(key: Data, expected: CommittedWrite | undefined): Promise<void> {
     const found = await this.functions.mostRecentWrite(this.transaction, dataBytes(key));
-    this.expect('mostRecentWrite', key, 'newest record', NEWEST_WRITES, expected, found);
+    this.expect('mostRecentWrite', key, 'newest record', NEWEST_WRITES, this.newest(key, expected), found);
+  }
+
+  /** The newest record of the key: the one on the disk, or one of the padding. */
+  private newest(key: Data, onDisk: CommittedWrite | undefined): CommittedWrite | undefined {
+    let newest = onDisk;
+    for (const cursor of cursorsOf(this.padding, 'write', versionRange(dataBytes(key), {}))) {
+      const record = cursor.next()!;
+      const commitTimestamp = decodeVersionKey(record.key).timestamp;
+      if (commitTimestamp > (newest?.commitTimestamp ?? 0n)) newest = { ...decodeWrite(record.value), commitTimestamp };
+    }
+    return newest;
   }
 
   private expect<Result>(
@@ -91,7 +121,7 @@ export class ScriptedTransaction {
           const orError = this.fault?.failed === undefined ? '' : 'the error of the disk, or ';
           return (
             `${call}${when}: expected ${orError}${texts().join(', found ')}.${remark} ` +
-            `The region has of this key:\n${indented(records)}`
+            `${this.padding.length > 0 ? 'Besides padding, the' : 'The'} region has of this key:\n${indented(records)}`
           );
         },
         () => ({ key: printBytes(dataBytes(key)), comparison: compareValues(...texts(), name), unsafe: isUnsafe() }),
@@ -105,6 +135,14 @@ export class ScriptedTransaction {
     for (const recheck of this.rechecks) recheck();
     this.transaction.reader.close();
   }
+}
+
+function paddingOf(context: ScenarioContext, disk: MemTree, timestamp: bigint): EntryRun[] {
+  const count = disk.size > SMALL_CASE_MAX ? 0 : padding(context, 'other records of a key', MANY);
+  if (count === 0) return [];
+  const turn = TRANSACTIONS.get(context) ?? 0;
+  TRANSACTIONS.set(context, turn + 1);
+  return keysOn(disk).flatMap((key, i) => paddedHistory(disk, key, { timestamp, count, turn: turn + i }));
 }
 
 /** The fields of a result that the page promises, how a message shows the result, and which mistakes do harm. */

@@ -2,7 +2,7 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, PADDING, padding, paddingUpTo } from '#harness/scenario/padding';
+import { MANY, PADDING, padding } from '#harness/scenario/padding';
 import { WriteKind } from '#kit/mvcc/write';
 import { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
 import { idleHistory } from '#grader/parts/scenarios/mvcc/padded-keys';
@@ -14,7 +14,6 @@ import { ScriptedTransaction } from './scripted-transaction';
 export const readByTimestamp = gradedTest('lab4a', 'read-by-timestamp', {
   title: 'getValue returns the newest version that was committed at or before the start timestamp',
   points: 3,
-  settings: [paddingUpTo(MANY)],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-visible-version',

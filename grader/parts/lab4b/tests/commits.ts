@@ -3,8 +3,7 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
 import { EACH_LOCK } from '#grader/parts/scenarios/mvcc/each-lock';
 import { extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
-import { COMMITTED, OWN_DELETE } from '#grader/parts/scenarios/mvcc/padded-keys';
-import { PREWRITE_KEYS, REQUEST_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
+import { PREWRITE_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import {
   committed,
   committedPut,
@@ -26,14 +25,7 @@ import { commitOf } from '#grader/parts/scenarios/transactions/requests';
 
 import { commitsEachLock } from './each-lock';
 import { commitsEveryKey, writesNearVersions } from './extreme-cases';
-import {
-  PARTLY_COMMITTED,
-  commitBehindManyRecords,
-  commitsEachKindOfMany,
-  commitsTheRest,
-  oneKeyCannotCommit,
-  rolledBackMeanwhile,
-} from './padded-cases';
+import { commitBehindManyRecords, rolledBackMeanwhile } from './padded-cases';
 
 const REFERENCES = percolator('figure 6');
 
@@ -46,7 +38,6 @@ export const commitWrites = gradedTest('lab4b', 'commit-writes', {
   docsAnchor: 'commit',
   cases: () => [
     testCase('kvCommit turns locks into records that readers see', commitsEachKind, { each: BASES, isPart: false }),
-    testCase('kvCommit commits many keys in one batch', commitsEachKindOfMany, { isPart: false, onlyWith: PADDING }),
     testCase('kvCommit commits each of several similar keys', anyBytes),
     testCase('kvCommit commits extreme keys', commitsEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
     testCase('kvCommit commits thousands of keys', commitsEveryKey, { each: [manyChanges], onlyWith: PADDING }),
@@ -161,10 +152,6 @@ export const commitRepeated = gradedTest('lab4b', 'commit-repeated', {
   docsAnchor: 'commit',
   cases: () => [
     testCase('A repeated commit succeeds, and commits only the remaining keys', repeated, { isPart: false }),
-    testCase('A large commit can be repeated only in part', commitsTheRest, {
-      each: PARTLY_COMMITTED,
-      onlyWith: PADDING,
-    }),
     testCase('A commit and a get find a record behind many newer ones', commitBehindManyRecords, { onlyWith: PADDING }),
   ],
 });
@@ -192,16 +179,11 @@ async function repeated(context: ScenarioContext): Promise<void> {
 export const commitAllOrNothing = gradedTest('lab4b', 'commit-all-or-nothing', {
   title: 'If kvCommit cannot commit one of its keys, it commits none of them',
   points: 1,
-  settings: [paddingUpTo(REQUEST_KEYS)],
   recordsName: true,
   references: '',
   docsAnchor: 'all-or-nothing',
   cases: () => [
     testCase('A commit with a key that fails writes nothing', someKeysFail, { isPart: false }),
-    testCase('One of many keys makes a commit fail', oneKeyCannotCommit, {
-      each: [OWN_DELETE, COMMITTED],
-      onlyWith: PADDING,
-    }),
     testCase('A large commit checks its keys while it holds their latches', rolledBackMeanwhile, { onlyWith: PADDING }),
   ],
 });

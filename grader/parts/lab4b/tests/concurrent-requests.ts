@@ -110,6 +110,10 @@ export const concurrentRequests = gradedTest('lab4b', 'concurrent-requests', {
       onlyWith: RACES.setting,
       isPart: false,
     }),
+    testCase('A large request stays correct despite a pause or a failed call', RACES.runPadded, {
+      onlyWith: RACES.setting,
+      isPart: false,
+    }),
   ],
 });
 

@@ -1,5 +1,6 @@
 import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { withPadding } from '#grader/parts/scenarios/mvcc/real-sizes';
 
 import { commitAllOrNothing, commitRefused, commitRepeated, commitWrites } from './commits';
 import { concurrentCommits } from './concurrent-commits';
@@ -18,7 +19,7 @@ const STRICT = {
   'open handles': [],
 };
 
-export const tests: readonly GradedTest[] = checkDetailsOnlyIn(STRICT, [
+const TESTS = checkDetailsOnlyIn(STRICT, [
   getVersions,
   getLocked,
   prewriteLocks,
@@ -37,3 +38,6 @@ export const tests: readonly GradedTest[] = checkDetailsOnlyIn(STRICT, [
   concurrentRequests,
   transfers,
 ]);
+
+// The races of `concurrentRequests` have their own padding.
+export const tests: readonly GradedTest[] = withPadding(TESTS, [concurrentRequests, transfers]);

@@ -153,7 +153,6 @@ async function conflicts(context: ScenarioContext, base: bigint): Promise<void> 
 export const prewriteLocked = gradedTest('lab4b', 'prewrite-locked', {
   title: 'kvPrewrite refuses a key that is locked by another transaction, no matter which transaction started first',
   points: 2,
-  settings: [paddingUpTo(REQUEST_KEYS)],
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'write-conflicts',

@@ -77,7 +77,12 @@ async function sendShortTransactions(context: ScenarioContext): Promise<void> {
   const draws = new Draws(context, REQUESTS);
   const data = new RunData(context);
   const keys = KEYS.map((key) => data.key(key));
-  const transactions = new RandomTransactions(draws, keys, data.timestamp(draws.oneIn(2) ? SMALL : LARGE), data);
+  const transactions = new RandomTransactions(
+    draws,
+    keys,
+    data.timestamp(draws.oneIn(2) ? SMALL * data.step : LARGE),
+    data,
+  );
   await sendRequests(context, draws, transactions, STEPS);
 }
 
@@ -114,7 +119,7 @@ async function sendWideTransactions(context: ScenarioContext): Promise<void> {
   const draws = new Draws(context, REQUESTS, 1);
   const data = new RunData(context);
   const keys = NEIGHBOURS.map((key) => data.key(key));
-  const transactions = new RandomTransactions(draws, keys, data.timestamp(SMALL), data, true);
+  const transactions = new RandomTransactions(draws, keys, data.timestamp(SMALL * data.step), data, true);
   await sendRequests(context, draws, transactions, STEPS / 4);
 }
 

@@ -36,7 +36,7 @@ export class RandomTransactions {
 
   private begin(): RandomTransaction {
     const keys = this.draws.some(this.keys, this.usesAllKeys ? this.keys.length : this.draws.between(1, 2));
-    const start = ++this.now;
+    const start = this.nextTimestamp();
     const value = this.data?.value(`by ${start}`) ?? `by ${start}`;
     const mutations = keys.map((key) => this.draws.oneOf([put(key, value), put(key, ''), remove(key), lockOnly(key)]));
     return { start, mutations };
@@ -62,8 +62,16 @@ export class RandomTransactions {
     }
   }
 
+  private get step(): bigint {
+    return this.data?.step ?? 1n;
+  }
+
+  private nextTimestamp(): bigint {
+    return (this.now += this.step);
+  }
+
   private recentTimestamp(): bigint {
-    return this.now - BigInt(this.draws.between(0, 5));
+    return this.now - this.step * BigInt(this.draws.between(0, 5));
   }
 
   private ttlMs(): number {
@@ -76,7 +84,7 @@ export class RandomTransactions {
     const committed = region.writes.find(
       ({ startTimestamp, kind }) => startTimestamp === start && kind !== WriteKind.Rollback,
     );
-    return committed?.commitTimestamp ?? ++this.now;
+    return committed?.commitTimestamp ?? this.nextTimestamp();
   }
 
   /** Picks a key that a transaction has neither committed nor rolled back; `undefined` if there is none. */

@@ -1,13 +1,13 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
 import { EACH_LOCK } from '#grader/parts/scenarios/mvcc/each-lock';
-import { FIRST_CHANGES, extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
+import { extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
 import { committed, committedPut, lockedBy, rolledBack } from '#grader/parts/scenarios/mvcc/records';
 import { BASES } from '#grader/parts/scenarios/mvcc/timestamps';
 import { CLUSTER_INPUTS, EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, paddingUpTo } from '#harness/scenario/padding';
+import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { MAX_TIMESTAMP } from '#kit/mvcc/keys';
 import { WriteKind } from '#kit/mvcc/write';
@@ -19,7 +19,7 @@ import { readsEveryKey } from './extreme-cases';
 export const getVersions = gradedTest('lab4b', 'get-versions', {
   title: "kvGet returns the newest value committed at or before the read's timestamp. A key with an empty value exists",
   points: 2,
-  settings: [EXTREME_KEYS, paddingUpTo(FIRST_CHANGES)],
+  settings: [EXTREME_KEYS],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'reads',

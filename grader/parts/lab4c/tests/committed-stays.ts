@@ -1,23 +1,20 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import { OWN_DELETE, UNUSED } from '#grader/parts/scenarios/mvcc/padded-keys';
-import { REQUEST_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import { committed, committedPut, lockedBy, storedValue } from '#grader/parts/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { ABORT } from '#grader/parts/scenarios/transactions/compare-responses';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, paddingUpTo } from '#harness/scenario/padding';
+import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
 import { expectRequest } from './expect-request';
-import { committedMeanwhile, oneKeyIsCommitted } from './padded-cases';
+import { committedMeanwhile } from './padded-cases';
 
 export const committedStays = gradedTest('lab4c', 'committed-stays', {
   title: "A rollback fails and writes nothing if the transaction has already committed one of the request's keys",
   points: 1,
-  settings: [paddingUpTo(REQUEST_KEYS)],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'committed-transactions',
@@ -25,10 +22,6 @@ export const committedStays = gradedTest('lab4c', 'committed-stays', {
     testCase('A rollback of a committed key fails, whatever the kind of its record is', oneKey),
     testCase('A rollback of a committed key fails, even if the key has newer records', newerRecords),
     testCase('A rollback changes none of its keys if one of them is committed', severalKeys),
-    testCase('One of many keys makes a rollback fail', oneKeyIsCommitted, {
-      each: [OWN_DELETE, UNUSED],
-      onlyWith: PADDING,
-    }),
     testCase('A large rollback checks its keys while it holds their latches', committedMeanwhile, {
       onlyWith: PADDING,
     }),

@@ -5,7 +5,7 @@ import { ALL_FIELDS } from '#grader/parts/scenarios/settings';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, PADDING, paddingUpTo } from '#harness/scenario/padding';
+import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { MemTree } from '#kit/engines/mem-tree';
 import { LOGICAL_LIMIT, composeTimestamp } from '#kit/timestamp';
@@ -21,7 +21,7 @@ const NOW_MS = 1_767_225_600_000;
 export const expiredLock = gradedTest('lab4c', 'expired-lock', {
   title: 'A status check rolls back a transaction whose primary lock has expired. The lock stays until it expires',
   points: 2,
-  settings: [TIMESTAMP_OFFSET, TTL_UNIT, ALL_FIELDS, paddingUpTo(MANY)],
+  settings: [TIMESTAMP_OFFSET, TTL_UNIT, ALL_FIELDS],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'expired-locks',

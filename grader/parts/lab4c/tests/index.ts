@@ -1,5 +1,6 @@
 import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { withPadding } from '#grader/parts/scenarios/mvcc/real-sizes';
 
 import { committedStays } from './committed-stays';
 import { endedTransaction } from './ended-transaction';
@@ -25,7 +26,7 @@ const STRICT = {
   'open handles': [openIterators],
 };
 
-export const tests: readonly GradedTest[] = checkDetailsOnlyIn(STRICT, [
+const TESTS = checkDetailsOnlyIn(STRICT, [
   // Scans.
   scanRange,
   scanVersions,
@@ -49,6 +50,15 @@ export const tests: readonly GradedTest[] = checkDetailsOnlyIn(STRICT, [
   // Whole transactions, in all orders of their steps.
   exploredTransactions,
   // Whole transactions on replicated stores.
+  concurrentTransactions,
+  crashedClients,
+  everything,
+]);
+
+// The races of `concurrentRecovery` have their own padding.
+export const tests: readonly GradedTest[] = withPadding(TESTS, [
+  concurrentRecovery,
+  exploredTransactions,
   concurrentTransactions,
   crashedClients,
   everything,

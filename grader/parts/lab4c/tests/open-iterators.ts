@@ -9,7 +9,6 @@ import {
   type RequestName,
   type TransactionRequests,
   describeRequest,
-  loadHandler,
 } from '#grader/parts/scenarios/mvcc/transaction-requests';
 import { check } from '#harness/scenario/check';
 import { leak } from '#harness/simulation/disk/simulated-engine';
@@ -52,17 +51,15 @@ export const openIterators = gradedTest('lab4c', 'open-iterators', {
 });
 
 async function checkCall(region: MvccRegion, name: RequestName, request: Call[1]): Promise<void> {
-  const handle = loadHandler(region, name);
   const what = `${name}: ${describeRequest(name, request as never)}`;
-  const store = countingStore(region.mvccStore(), (open) =>
+  const checkClosed = (open: number): void =>
     check(
       open === 0,
       'open iterators',
       () => `${what}.\nExpected that all iterators are closed at its end, found ${quantity(open, 'open one')}.`,
       () => leak('open iterator', region.store.openHandles().iteratorSite),
-    ),
-  );
-  await handle(store, request as never);
+    );
+  await region.send(name, request as never, (handle, store, sent) => handle(countingStore(store, checkClosed), sent));
 }
 
 /** @param ended is called with the number of open iterators when the function of a request has returned */

@@ -66,12 +66,6 @@ export async function scansAmongDeletedKeys(context: ScenarioContext): Promise<v
   await expectScan(context, keys, pairs);
 }
 
-export async function scansAmongValues(context: ScenarioContext): Promise<void> {
-  const keys = scannedKeys(OLD_VALUE, padding(context, 'other keys', REQUEST_KEYS));
-  const pairs = keys.flatMap(({ key, state }) => SCANNED.get(state)?.(key) ?? pair(key, 'old'));
-  await expectScan(context, keys, pairs);
-}
-
 /** Each of the states `SCANNED` comes before and behind the padding, which is one unbroken run. */
 function scannedKeys(usual: KeyState, count: number): PaddedKey[] {
   const others = Array.from({ length: count }, () => usual);
@@ -118,18 +112,6 @@ async function rollsBackEachState(context: ScenarioContext, usual: KeyState): Pr
     property: 'rollback',
     why: 'Each key needs a rollback record of transaction 20. Only the locks and values of that transaction must go.',
   });
-}
-
-/** Each request has the padding, and one committed key. */
-export async function oneKeyIsCommitted(context: ScenarioContext, usual: KeyState): Promise<void> {
-  const special = [COMMITTED, followedBy(COMMITTED, followedBy(LATER_PUT, LATER_ROLLBACK))];
-  const all = paddedKeys(special, usual, padding(context, 'other keys', REQUEST_KEYS));
-  const region = await CheckedRegion.start(context, recordsOfKeys(all));
-  for (const failing of all.filter(({ isPadding }) => !isPadding)) {
-    const keys = all.filter((key) => key.isPadding || key === failing);
-    const expected = { keys, response: ABORT, property: 'committed transactions' } as const;
-    await expectAmongPadding(region, 'kvBatchRollback', rollbackOfKeys(keys), expected);
-  }
 }
 
 export async function committedMeanwhile(context: ScenarioContext): Promise<void> {

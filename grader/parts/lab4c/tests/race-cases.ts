@@ -107,6 +107,8 @@ export interface Race {
   readonly isElsewhere?: boolean;
   /** Whether the test then sends all requests that must change nothing. They reveal what the solution remembers. */
   readonly probes?: boolean;
+  /** Selects the layout of the disturbed request's padding. Default: it has no padding. */
+  readonly turn?: number | undefined;
 }
 
 const CALLS_MAX = 4;
@@ -145,6 +147,25 @@ export function* unseenRacesOf(region: RegionModel, disturbed: Step): Generator<
   const gaps = [...heartbeats(region), ...sequencesFrom(region, 3)];
   for (let call = 2; call <= CALLS_MAX; call++)
     for (const others of gaps) yield { call, pause: 'before', others, isElsewhere: true };
+}
+
+/**
+ * The cases in which the disturbed request is large. They are expensive, so they are only those that reveal a short
+ * cut: the request ignores an error, or it trusts in a later call what it has read in an earlier one.
+ */
+export function* paddedRacesOf(region: RegionModel, disturbed: Step): Generator<Race> {
+  // Padding makes the requests with one key or many keys redundant.
+  const { keys, mutations } = disturbed.request as { keys?: unknown[]; mutations?: unknown[] };
+  if ((keys ?? mutations ?? KEYS).length !== KEYS.length) return;
+  const writes = after(region, disturbed) !== region;
+  // Each solution resolves locks in two calls, so only these gaps cost time in every grade.
+  const gaps = sequencesFrom(region, disturbed.name === 'kvResolveLock' ? 1 : 2);
+  // The first case counts the calls.
+  yield { call: 1, pause: 'in', others: gaps[0] ?? [] };
+  for (let call = 1; call <= CALLS_MAX; call++) {
+    if (writes) yield { call, failure: 'after its reads', others: [] };
+    if (call > 1) for (const others of gaps) yield { call, pause: 'before', others, isElsewhere: true };
+  }
 }
 
 function isProgress(region: RegionModel, next: RegionModel): boolean {

@@ -24,6 +24,7 @@ import {
   type Step,
   after,
   followsPrimary,
+  paddedRacesOf,
   racesOf,
   unseenRacesOf,
 } from './race-cases';
@@ -39,6 +40,8 @@ export interface Races {
   readonly run: (context: ScenarioContext) => Promise<void>;
   /** Like `run`, but the cases let the reads of the request fail. */
   readonly failReads: (context: ScenarioContext) => Promise<void>;
+  /** Like `run`, but the request has many other keys, and its keys have many records. */
+  readonly runPadded: (context: ScenarioContext) => Promise<void>;
 }
 
 /** Divides the cases among the seeds of a test, so that any `seeds` consecutive seeds run all of them. */
@@ -55,7 +58,8 @@ export function races(requests: RaceRequests, property: Property, seeds: number)
   return {
     seeds,
     setting,
-    run: (context) => disturbRequest(context, requests, context.setting(setting), property),
+    run: (context) => disturbRequest(context, requests, context.setting(setting), property, false),
+    runPadded: (context) => disturbRequest(context, requests, context.setting(setting), property, true),
     failReads: (context) => failReads(context, requests, context.setting(setting)),
   };
 }
@@ -80,11 +84,12 @@ async function disturbRequest(
   { disturbed, handled }: RaceRequests,
   number: number,
   property: Property,
+  isPadded: boolean,
 ): Promise<void> {
   const later = context.inputs.some('later requests', handled);
   const callsMax = new Map<readonly Step[], number>();
-  for (const listRaces of [racesOf, unseenRacesOf])
-    for (const { now, steps: history } of HISTORIES) {
+  for (const listRaces of isPadded ? [paddedRacesOf] : [racesOf, unseenRacesOf])
+    for (const [i, { now, steps: history }] of HISTORIES.entries()) {
       const step = disturbed(now)[number - 1]!;
       const region = history.reduce(after, INITIAL);
       if (!followsPrimary(after(region, step))) continue;
@@ -93,7 +98,8 @@ async function disturbRequest(
         await context.part(async () => {
           if (race.call > (callsMax.get(history) ?? Infinity)) return;
           const serial = await SerialCheck.create(context, property, INITIAL);
-          const calls = await new RaceRun(context, serial, handled, step, race).run(history, later);
+          const turn = isPadded ? number + i : undefined;
+          const calls = await new RaceRun(context, serial, handled, step, { ...race, turn }).run(history, later);
           // A failure can hide the later calls.
           if (race.failure === undefined) callsMax.set(history, Math.max(callsMax.get(history) ?? 1, calls));
         });
@@ -124,7 +130,9 @@ class RaceRun {
   async run(history: readonly Step[], later: readonly Step[]): Promise<number> {
     const { serial, step, race } = this;
     await this.send(history);
-    await serial.region.send(step.name, step.request, (...args) => this.handle(...args)).catch(this.ignoreInjected);
+    await serial.region
+      .send(step.name, step.request, (...args) => this.handle(...args), race.turn)
+      .catch(this.ignoreInjected);
     await Promise.all([this.others, Promise.allSettled(this.calls)]);
     if (race.call === 0) {
       serial.preface = `After a ${step.name}, another leader ran ${listNames(race.others)}. `;

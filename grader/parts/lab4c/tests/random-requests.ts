@@ -9,11 +9,13 @@
  */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/parts/scenarios/draws';
+import { REQUEST_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import { DATA_SETTINGS, RunData, UNFINISHED_TRANSACTIONS } from '#grader/parts/scenarios/mvcc/settings';
 import { unfinishedTransactions } from '#grader/parts/scenarios/mvcc/unfinished-transactions';
 import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { paddingUpTo } from '#harness/scenario/padding';
 import { purpose } from '#harness/simulation/choices/choices';
 import { equalBytes } from '#kit/bytes';
 import { MAX_TIMESTAMP } from '#kit/mvcc/keys';
@@ -30,7 +32,7 @@ export const randomRequests = gradedTest('lab4c', 'random-requests', {
   title: 'Random requests produce the same responses and the same stored records as in a simple model',
   points: 3,
   seeds: 40,
-  settings: [...DATA_SETTINGS, UNFINISHED_TRANSACTIONS, CLUSTER_INPUTS],
+  settings: [...DATA_SETTINGS, UNFINISHED_TRANSACTIONS, CLUSTER_INPUTS, paddingUpTo(REQUEST_KEYS)],
   recordsName: true,
   coveragePoints: ['an expired transaction was rolled back', 'a transaction without a lock was rolled back'],
   references: percolator('figure 6 and section 2.2'),
@@ -94,6 +96,10 @@ export const concurrentRecovery = gradedTest('lab4c', 'concurrent-recovery', {
       isPart: false,
     }),
     testCase('A failed read makes a request fail, or does not change its outcome', RACES.failReads, {
+      onlyWith: RACES.setting,
+      isPart: false,
+    }),
+    testCase('A large request stays correct despite a pause or a failed call', RACES.runPadded, {
       onlyWith: RACES.setting,
       isPart: false,
     }),

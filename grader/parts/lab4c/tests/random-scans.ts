@@ -46,8 +46,9 @@ async function scanHistories(context: ScenarioContext): Promise<void> {
   const data = new RunData(context);
   const histories = KEYS.map((key) => randomHistory(context, draws, key));
   const region = await CheckedRegion.start(context, context.inputs.some('keys', histories).flat());
+  const latest = TIMESTAMPS_PER_RECORD * context.setting(HISTORY_LENGTH);
   for (const _ of draws.steps('scans', 10)) {
-    const version = data.timestamp(draws.between(1, TIMESTAMPS_PER_RECORD * context.setting(HISTORY_LENGTH)));
+    const version = data.timestamp(data.step * BigInt(draws.between(1, latest)));
     await compareScan(context, region, draws, version);
   }
 }
@@ -67,7 +68,7 @@ function randomHistory(context: ScenarioContext, draws: Draws, name: string): Wr
   const key = data.key(name);
   const batch: WriteBatch[number][] = [];
   let now = 0;
-  const next = (): bigint => data.timestamp((now += draws.between(1, 9)));
+  const next = (): bigint => data.timestamp(data.step * BigInt((now += draws.between(1, 9))));
   for (let i = draws.below(context.setting(HISTORY_LENGTH) + 1); i > 0; i--) {
     const start = next();
     const kind = WriteKind[draws.weighted({ Put: 2, Delete: 1, Rollback: 1, Lock: 1 })];

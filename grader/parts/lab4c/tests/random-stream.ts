@@ -51,10 +51,10 @@ class RandomRequest {
     private readonly transaction: number,
   ) {
     this.data = new RunData(context);
-    this.start = this.data.timestamp(10 * transaction);
+    this.start = this.data.timestamp(this.data.step * BigInt(10 * transaction));
     // Add the transaction's number, so that commit timestamps are unique. The middle term makes some transactions
     // commit after the next ones have started.
-    this.commit = this.data.timestamp(10 * transaction + 10 * (transaction % 3) + transaction);
+    this.commit = this.data.timestamp(this.data.step * BigInt(10 * transaction + 10 * (transaction % 3) + transaction));
   }
 
   async send(client: TransactionRequests): Promise<unknown> {
@@ -109,6 +109,6 @@ class RandomRequest {
 
   /** A timestamp from just before the transaction's start until after the next three transactions have started. */
   private version(): bigint {
-    return this.start + BigInt(this.draws.between(-5, 35));
+    return this.start + this.data.step * BigInt(this.draws.between(-5, 35));
   }
 }

@@ -1,13 +1,11 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardUserKeys } from '#grader/parts/scenarios/awkward-data';
 import { EACH_LOCK } from '#grader/parts/scenarios/mvcc/each-lock';
-import { REQUEST_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import { committed, committedPut, lockedBy, storedValue } from '#grader/parts/scenarios/mvcc/records';
 import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, paddingUpTo } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
@@ -16,7 +14,6 @@ import type { KvPair } from '#kit/wire/kvrpc';
 import { scansEachLock } from './each-lock';
 import { expectRequest } from './expect-request';
 import { lockedPair, pair } from './pairs';
-import { scansAmongValues } from './padded-cases';
 
 const LOCKS: WriteBatch = [
   ...committedPut('a', 'a1', 1n, 2n),
@@ -98,7 +95,7 @@ const SCANS: readonly Scan[] = [
 export const scanLocks = gradedTest('lab4c', 'scan-locks', {
   title: 'A scan reports the same locks as kvGet, and continues after a locked key',
   points: 2,
-  settings: [CLUSTER_INPUTS, paddingUpTo(REQUEST_KEYS)],
+  settings: [CLUSTER_INPUTS],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'locks-in-a-scan',
@@ -106,7 +103,6 @@ export const scanLocks = gradedTest('lab4c', 'scan-locks', {
     testCase('A scan reports each lock that blocks it, and continues after it', scanLockedKeys, { isPart: false }),
     testCase('A scan returns locked and committed keys in key order', similarKeysInOrder, { each: [0, 1] }),
     testCase('No kind of lock lets a later scan pass', scansEachLock, { each: EACH_LOCK, onlyWith: CLUSTER_INPUTS }),
-    testCase('A scan finds each lock and version among many other keys', scansAmongValues, { onlyWith: PADDING }),
   ],
 });
 

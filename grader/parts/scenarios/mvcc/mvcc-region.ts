@@ -20,6 +20,7 @@ import { RegionRefusal } from '#kit/store/region-errors';
 import type { Region } from '#kit/wire/meta';
 import type { CallNote } from '#harness/trace/facts';
 
+import { type PaddedRequest, requestPadder } from './padded-request';
 import {
   type Handler,
   type RequestName,
@@ -43,7 +44,7 @@ interface RegionService extends TransactionRequests {
    * Creates the `MvccStore` that handlers receive. All instances share the same latches.
    * @param wrote is called after each batch
    */
-  readonly newStore: (wrote?: () => void) => MvccStore;
+  readonly newStore: (wrote?: () => void, padded?: PaddedRequest) => MvccStore;
 }
 
 /** Calls a handler. A test can replace this function, to give the handler another store. */
@@ -61,14 +62,17 @@ export interface ObservedRequest {
   threw?(): void;
 }
 
-/** A store with the data of one region, without Raft. Requests take latches on their keys, as on a replicated store. */
+/**
+ * A store with the data of one region, without Raft. Requests take latches on their keys, as on a replicated store.
+ * If the run has padding, handlers get more keys and records than the case has: see `PaddedRequest`.
+ */
 export class MvccRegion {
   /** Calls the solution's handlers directly, without the network. */
   readonly requests: TransactionRequests;
   private subjects = 0;
 
   private constructor(
-    private readonly context: ScenarioContext,
+    readonly context: ScenarioContext,
     readonly store: SimulatedNode<RegionService>,
   ) {
     this.requests = makeRequests((name, request) => this.send(name, request));
@@ -80,20 +84,25 @@ export class MvccRegion {
     records: WriteBatch = [],
     observer?: RequestObserver,
   ): Promise<MvccRegion> {
-    const store = context.store(({ engine }, code) => boot(engine, code, observer));
+    const store: SimulatedNode<RegionService> = context.store(({ engine }, code) =>
+      boot(context, engine, () => store.disk.tree, code, observer),
+    );
     await store.start();
     const region = new MvccRegion(context, store);
     if (records.length > 0) await region.write(records);
     return region;
   }
 
-  /** Calls one of `requests` by its name. */
-  send(name: RequestName, request: never, invoke?: Invoke): Promise<unknown> {
+  /**
+   * Calls one of `requests` by its name.
+   * @param turn gives the request the largest padding, in the layout of this turn, whatever the settings are
+   */
+  send(name: RequestName, request: never, invoke?: Invoke, turn?: number): Promise<unknown> {
     return tracedCall(
       { simulation: this.context.simulation, actor: this.store.actor },
       handlerTexts(name, request),
       // The handler may change its request, and tests send the same request again.
-      () => this.store.service!.send(name, copyMessage(request, new RunningHash()), invoke),
+      () => this.store.service!.send(name, copyMessage(request, new RunningHash()), invoke, turn),
     );
   }
 
@@ -186,18 +195,26 @@ export function describeRecords(tree: MemTree, range?: KeyRange): readonly strin
   });
 }
 
-async function boot(engine: Engine, code: NodeCode, observer: RequestObserver | undefined): Promise<RegionService> {
+async function boot(
+  context: ScenarioContext,
+  engine: Engine,
+  disk: () => MemTree,
+  code: NodeCode,
+  observer: RequestObserver | undefined,
+): Promise<RegionService> {
   await engine.open();
   const { Latches } = code.load('#cluster/transactions/latches');
   const { LatchedStore } = code.load('#cluster/transactions/latched-store');
   const latches = new Latches();
-  const newStore: RegionService['newStore'] = (wrote) => {
+  const newStore: RegionService['newStore'] = (wrote, padded) => {
     const open = (): Promise<OpenRegion> => {
-      const snapshot = engine.snapshot();
+      const snapshot = padded?.reader(engine.snapshot(), disk()) ?? engine.snapshot();
       const limited = service.region && new LimitedReader(snapshot, service.region);
       const write = async (batch: WriteBatch): Promise<void> => {
         for (const { cf, key } of batch) limited?.check(cf, key);
-        await engine.write(batch, { sync: true });
+        const own = padded?.takeOthers(batch) ?? batch;
+        if (own.length === 0) return;
+        await engine.write(own, { sync: true });
         service.batches++;
         wrote?.();
       };
@@ -205,17 +222,27 @@ async function boot(engine: Engine, code: NodeCode, observer: RequestObserver | 
     };
     return checkingLatches(new LatchedStore(latches, open));
   };
-  const send: RegionService['send'] = async (name, request, invoke = (handler, ...args) => handler(...args)) => {
+  const pad = requestPadder(context, disk);
+  const running: RequestName[] = [];
+  const send: RegionService['send'] = async (name, request, invoke = (run, ...args) => run(...args), turn) => {
+    // Equal requests may share their work, and these two look equal although their padding differs.
+    const mayShare = (name === 'kvScan' || name === 'kvResolveLock') && running.includes(name);
+    const padded = mayShare ? undefined : pad(name, request, service.region, turn);
     // The observer gets a copy, because a handler may change its request.
     const observed = observer?.begin(name, copyMessage(request, new RunningHash()));
     // Load each module on its first request, because the student may not have written later parts yet.
     const handle = loadHandler(service.code, name);
     let response: unknown;
+    running.push(name);
     try {
-      response = await invoke(handle, newStore(observed && (() => observed.wrote())), request);
+      const store = newStore(observed && (() => observed.wrote()), padded);
+      response = await invoke(handle, store, padded?.forHandler() ?? request);
+      if (padded !== undefined) response = padded.unpadded(response);
     } catch (error) {
       observed?.threw?.();
       throw error;
+    } finally {
+      running.splice(running.indexOf(name), 1);
     }
     observed?.answered(response);
     return response;

@@ -2,9 +2,12 @@
 import { CLUSTER_INPUTS, KEY_PREFIX, VALUE_PREFIX, withPrefix } from '#grader/parts/scenarios/settings';
 import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING } from '#harness/scenario/padding';
 import type { Setting } from '#harness/scenario/settings';
 import { concatBytes } from '#kit/bytes';
 import { composeTimestamp } from '#kit/timestamp';
+
+import { ROOMY_STEP } from './padded-history';
 
 const BINARY_DATA: Setting<boolean> = {
   name: 'binaryData',
@@ -58,6 +61,11 @@ export class RunData {
 
   timestamp(timestamp: bigint | number): bigint {
     return composeTimestamp({ physicalMs: this.context.setting(TIMESTAMP_OFFSET), logical: 0 }) + BigInt(timestamp);
+  }
+
+  /** The distance between consecutive timestamps of a random test. With padding, many records fit between them. */
+  get step(): bigint {
+    return this.context.setting(PADDING) > 0 ? ROOMY_STEP : 1n;
   }
 
   ttlMs(units = 3): number {
