@@ -1,6 +1,6 @@
 import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { withPadding } from '#grader/parts/scenarios/mvcc/real-sizes';
+import { withPadding } from '#grader/parts/scenarios/mvcc/padded-runs';
 
 import { bytesOnDisk, onlyTheBatch } from './batches';
 import { locks } from './locks';

@@ -250,7 +250,7 @@ function randomRegion(
     const mutations = keys.map((key) => ({
       key,
       op: Op[draws.weighted(OP_WEIGHTS)],
-      value: data.value(`v${i}`),
+      value: i % 4 === 3 ? EMPTY_BYTES : data.value(`v${i}`),
     }));
     const request = PrewriteRequest.create({
       mutations,

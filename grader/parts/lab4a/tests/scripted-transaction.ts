@@ -17,6 +17,7 @@ import { printTimestamp } from '#kit/timestamp';
 import type { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
 import { paddedHistory } from '#grader/parts/scenarios/mvcc/padded-history';
 import { type EntryRun, cursorsOf, paddedReader } from '#grader/parts/scenarios/mvcc/padded-reader';
+import { padsEachCase } from '#grader/parts/scenarios/mvcc/padded-runs';
 import { SMALL_CASE_MAX, keysOn } from '#grader/parts/scenarios/mvcc/situations';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, padding } from '#harness/scenario/padding';
@@ -138,8 +139,8 @@ export class ScriptedTransaction {
 }
 
 function paddingOf(context: ScenarioContext, disk: MemTree, timestamp: bigint): EntryRun[] {
-  const count = disk.size > SMALL_CASE_MAX ? 0 : padding(context, 'other records of a key', MANY);
-  if (count === 0) return [];
+  if (!padsEachCase(context) || disk.size > SMALL_CASE_MAX) return [];
+  const count = padding(context, 'other records of a key', MANY);
   const turn = TRANSACTIONS.get(context) ?? 0;
   TRANSACTIONS.set(context, turn + 1);
   return keysOn(disk).flatMap((key, i) => paddedHistory(disk, key, { timestamp, count, turn: turn + i }));

@@ -14,7 +14,7 @@ import {
 import { committed, unlocked } from '#grader/parts/scenarios/mvcc/records';
 import { type RegionModel, changesBetween, recordsOf } from '#grader/parts/scenarios/mvcc/region-model';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
-import { commitOf, prewriteOf, put } from '#grader/parts/scenarios/transactions/requests';
+import { commitOf, lockOnly, prewriteOf, put, remove } from '#grader/parts/scenarios/transactions/requests';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { locked } from '#kit/mvcc/key-errors';
 
@@ -36,10 +36,11 @@ export async function prewritesEachLock(context: ScenarioContext, { prewrite, mo
   // Given code adds the fields of async commit, so the test writes such locks itself.
   const region = await startRegion(context, isAsync ? model : UNLOCKED);
   if (!isAsync) await region.expectPrewrite(prewrite, changesBetween(UNLOCKED, model));
-  // The locks stop an older and a newer transaction.
+  // The locks stop an older and a newer transaction, and each kind of mutation.
   for (const start of [18n, 30n])
-    for (const lock of model.locks) {
-      const rival = prewriteOf(start, [put(lock.key, 'other')], { primary: 'z' });
+    for (const [i, lock] of model.locks.entries()) {
+      const withoutValue = i === 0 ? remove(lock.key) : lockOnly(lock.key);
+      const rival = prewriteOf(start, [start === 18n ? put(lock.key, 'other') : withoutValue], { primary: 'z' });
       await region.expectPrewriteRefused(rival, [locked(lock.key, lock)], 'write conflicts');
     }
 }

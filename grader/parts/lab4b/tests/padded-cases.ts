@@ -31,7 +31,7 @@ import { committedPut, lockedBy, rolledBack, unlocked } from '#grader/parts/scen
 import { modelOfKey } from '#grader/parts/scenarios/mvcc/region-model';
 import { MUCH_LATER } from '#grader/parts/scenarios/mvcc/timestamps';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
-import { ABORT, SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
+import { ABORT } from '#grader/parts/scenarios/transactions/compare-responses';
 import { expectAmongPadding } from '#grader/parts/scenarios/transactions/padded-requests';
 import { prewriteErrors } from '#grader/parts/scenarios/transactions/prewrite-errors';
 import { commitOf, lockOnly, prewriteOf, put, remove } from '#grader/parts/scenarios/transactions/requests';

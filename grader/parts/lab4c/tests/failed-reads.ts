@@ -16,16 +16,31 @@ import { SerialCheck } from './serial-check';
 
 const PROPERTY = 'errors of the store';
 
-export async function failEachRead(context: ScenarioContext, region: RegionModel, step: Step): Promise<void> {
+/** A padded request has too many reads to try them all. In this turn, the keys of the case come first. */
+const [PADDED_ATTEMPTS, PADDED_TURN] = [6, 2];
+
+export async function failEachRead(
+  context: ScenarioContext,
+  region: RegionModel,
+  step: Step,
+  isPadded = false,
+): Promise<void> {
+  let attempts = 0;
   let serial = await SerialCheck.create(context, PROPERTY, region);
   const fault = new ReadFault(context, serial.region.store.actor, new TypeKVError('DiskError', 'injected by the test'));
   await fault.atEachRead(`a ${step.name}`, async () => {
+    if (isPadded && ++attempts > PADDED_ATTEMPTS) return;
     if (serial.model !== region) serial = await SerialCheck.create(context, PROPERTY, region);
-    await sendWithFault(serial, step, fault);
+    await sendWithFault(serial, step, fault, isPadded ? PADDED_TURN : undefined);
   });
 }
 
-async function sendWithFault(serial: SerialCheck, { name, request }: Step, fault: ReadFault): Promise<void> {
+async function sendWithFault(
+  serial: SerialCheck,
+  { name, request }: Step,
+  fault: ReadFault,
+  turn?: number,
+): Promise<void> {
   const calls: Promise<unknown>[] = [];
   const tracked = <Result>(call: Promise<Result>): Promise<Result> => {
     calls.push(call);
@@ -38,7 +53,7 @@ async function sendWithFault(serial: SerialCheck, { name, request }: Step, fault
   });
 
   try {
-    await serial.region.send(name, request, (handler, store, sent) => handler(failing(store), sent));
+    await serial.region.send(name, request, (handler, store, sent) => handler(failing(store), sent), turn);
   } catch (error) {
     if (fault.failed === undefined || RunFailed.is(error)) throw error;
     check(

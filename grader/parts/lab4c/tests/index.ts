@@ -1,6 +1,6 @@
 import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { withPadding } from '#grader/parts/scenarios/mvcc/real-sizes';
+import { withPadding } from '#grader/parts/scenarios/mvcc/padded-runs';
 
 import { committedStays } from './committed-stays';
 import { endedTransaction } from './ended-transaction';

@@ -67,6 +67,13 @@ export const RIVAL_HISTORIES: typeof HISTORIES = [
   { now: 32n, steps: [...ROLLED_BACK, prewrite(30n, KEYS), commit(30n, KEYS)] },
 ];
 
+/** Histories in which one lock or record of "a" decides, so that a request is wrong if it misses only that. */
+export const ONE_OBSTACLE_HISTORIES: typeof HISTORIES = [
+  { now: 40n, steps: [prewrite(30n, [A])] },
+  { now: 40n, steps: [prewrite(30n, [A]), commit(30n, [A])] },
+  { now: 27n, steps: [prewrite(20n, KEYS), commit(20n, [A])] },
+];
+
 const SUBSETS = [[A], [B], KEYS];
 const TWO_PHASES = SUBSETS.flatMap((keys) => [prewrite(20n, keys), commit(20n, keys)]);
 const RECOVERY = [...SUBSETS.map(rollback), status(20n, LATE), resolve(25n), resolve(0n)];
@@ -154,9 +161,7 @@ export function* unseenRacesOf(region: RegionModel, disturbed: Step): Generator<
  * cut: the request ignores an error, or it trusts in a later call what it has read in an earlier one.
  */
 export function* paddedRacesOf(region: RegionModel, disturbed: Step): Generator<Race> {
-  // Padding makes the requests with one key or many keys redundant.
-  const { keys, mutations } = disturbed.request as { keys?: unknown[]; mutations?: unknown[] };
-  if ((keys ?? mutations ?? KEYS).length !== KEYS.length) return;
+  if (!isWorthPadding(disturbed)) return;
   const writes = after(region, disturbed) !== region;
   // Each solution resolves locks in two calls, so only these gaps cost time in every grade.
   const gaps = sequencesFrom(region, disturbed.name === 'kvResolveLock' ? 1 : 2);
@@ -166,6 +171,12 @@ export function* paddedRacesOf(region: RegionModel, disturbed: Step): Generator<
     if (writes) yield { call, failure: 'after its reads', others: [] };
     if (call > 1) for (const others of gaps) yield { call, pause: 'before', others, isElsewhere: true };
   }
+}
+
+/** Among padding, the requests that name one key or many keys would add nothing to those that name both. */
+export function isWorthPadding({ request }: Step): boolean {
+  const { keys, mutations } = request as { keys?: unknown[]; mutations?: unknown[] };
+  return (keys ?? mutations ?? KEYS).length === KEYS.length;
 }
 
 function isProgress(region: RegionModel, next: RegionModel): boolean {

@@ -18,12 +18,14 @@ import {
   HISTORIES,
   INITIAL,
   KEYS,
+  ONE_OBSTACLE_HISTORIES,
   RIVAL_HISTORIES,
   type Race,
   type RaceRequests,
   type Step,
   after,
   followsPrimary,
+  isWorthPadding,
   paddedRacesOf,
   racesOf,
   unseenRacesOf,
@@ -59,8 +61,11 @@ export function races(requests: RaceRequests, property: Property, seeds: number)
     seeds,
     setting,
     run: (context) => disturbRequest(context, requests, context.setting(setting), property, false),
-    runPadded: (context) => disturbRequest(context, requests, context.setting(setting), property, true),
     failReads: (context) => failReads(context, requests, context.setting(setting)),
+    async runPadded(context) {
+      await disturbRequest(context, requests, context.setting(setting), property, true);
+      await failPaddedReads(context, requests, context.setting(setting));
+    },
   };
 }
 
@@ -70,6 +75,15 @@ async function failReads(context: ScenarioContext, { disturbed }: RaceRequests, 
     const step = disturbed(now)[number - 1]!;
     const region = history.reduce(after, INITIAL);
     if (followsPrimary(after(region, step))) await context.part(() => failEachRead(context, region, step));
+  }
+}
+
+/** Like `failReads`, for the first reads of a request with many other keys. */
+async function failPaddedReads(context: ScenarioContext, { disturbed }: RaceRequests, number: number): Promise<void> {
+  for (const { now, steps: history } of ONE_OBSTACLE_HISTORIES) {
+    const [step, region] = [disturbed(now)[number - 1]!, history.reduce(after, INITIAL)];
+    if (isWorthPadding(step) && followsPrimary(after(region, step)))
+      await context.part(() => failEachRead(context, region, step, true));
   }
 }
 

@@ -95,7 +95,7 @@ export class MvccRegion {
 
   /**
    * Calls one of `requests` by its name.
-   * @param turn gives the request the largest padding, in the layout of this turn, whatever the settings are
+   * @param turn gives the request padding in the layout of this turn, whatever the settings are
    */
   send(name: RequestName, request: never, invoke?: Invoke, turn?: number): Promise<unknown> {
     return tracedCall(

@@ -38,8 +38,8 @@ export function paddedHistory(disk: MemTree, key: Uint8Array, options: HistoryOp
   used.sort((left, right) => (left < right ? -1 : 1));
   const own = writes.find(({ startTimestamp }) => startTimestamp === timestamp);
   const ends = new Set([used[0]!, isPrewrite ? timestamp : (own?.commitTimestamp ?? timestamp)]);
-  // In one turn of three, the newest record of the case stays the newest.
-  if (!isPrewrite && turn % 3 !== 1) ends.add(used.at(-1)! + 2n ** 30n);
+  // In one turn of three, the newest record of the case stays the newest, unless the call must find its own record.
+  if (!isPrewrite && (turn % 3 !== 1 || own !== undefined)) ends.add(used.at(-1)! + 2n ** 30n);
 
   const isVersion = ({ kind }: CommittedWrite): boolean => kind === Put || kind === Delete;
   const visible = writes.find((write) => isVersion(write) && write.commitTimestamp <= timestamp);

@@ -11,10 +11,9 @@ import { indented } from '#grader/parts/scenarios/describe';
 import { isSameWrite } from '#harness/checkers/store/compare-data';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, PADDING, padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import { copyMessage } from '#harness/simulation/network/copy-message';
 import { RunningHash } from '#harness/trace/hash';
-import { ownBatch } from '#harness/simulation/own-data';
 import type { Property } from '#harness/verdict/property';
 import { compareBytes, keyId } from '#kit/bytes';
 import type { EngineSnapshot, WriteBatch, WriteOperation } from '#kit/engine';
@@ -29,6 +28,8 @@ import { compareDisks } from './compare-records';
 import { type OtherKey, type PaddingPlan, mutationOf, otherKeysOf, prefixesOf } from './other-keys';
 import { paddedHistory } from './padded-history';
 import { type EntryRun, paddedReader, valueIn } from './padded-reader';
+import { padsEachCase } from './padded-runs';
+import { REQUEST_KEYS } from './real-sizes';
 import { type AnyFields, nextLayout, situationOf, timestampOf } from './situations';
 import { type RequestName, describeRequest } from './transaction-requests';
 
@@ -54,13 +55,15 @@ type Pad = (name: RequestName, request: AnyFields, region?: Region, turn?: numbe
 export function requestPadder(context: ScenarioContext, disk: () => MemTree): Pad {
   let serial = 0;
   return (name, request, region, fixed) => {
-    if (fixed === undefined && context.setting(PADDING) === 0) return undefined;
+    if (fixed === undefined && !padsEachCase(context)) return undefined;
     const situation = situationOf(name, copyMessage(request, new RunningHash()), disk());
     const layout =
       situation && (fixed === undefined ? nextLayout(context, situation) : { turn: fixed, hasOtherKeys: true });
     if (situation === undefined || layout === undefined) return undefined;
+    // Races repeat a request many times. Scripted cases have the searches of a scan and of `kvResolveLock` in full.
+    const inRaces = name === 'kvPrewrite' ? MANY : REQUEST_KEYS;
     const size = (what: string, largest: number): number =>
-      fixed === undefined ? padding(context, what, largest) : context.inputs.size(what, largest);
+      fixed === undefined ? padding(context, what, largest) : context.inputs.size(what, Math.min(inRaces, largest));
     return new PaddedRequest(context, { ...situation, ...layout, size, serial: ++serial, region });
   };
 }
@@ -117,7 +120,7 @@ export class PaddedRequest {
 
   /** Keeps the operations on the other keys, and returns the rest, which belong on the disk. */
   takeOthers(batch: WriteBatch): WriteBatch {
-    const { others = [], own = [] } = Object.groupBy(ownBatch(batch), ({ key }: WriteOperation) =>
+    const { others = [], own = [] } = Object.groupBy(batch, ({ key }: WriteOperation) =>
       this.isOther(decodeUserKey(key)) ? 'others' : 'own',
     );
     const foreign = own.find(({ cf, key }) => valueIn(this.runs, cf, key) !== undefined);

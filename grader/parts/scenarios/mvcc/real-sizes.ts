@@ -5,8 +5,7 @@
 import { ONE_PHASE_KEYS_MAX } from '#cluster/client/transactions/one-phase-commit';
 import { KEYS_PER_REQUEST_MAX } from '#cluster/client/transactions/requests-by-region';
 import { RESOLVE_BYTES_MAX, SCAN_RECORDS_MAX, rollbackBytes } from '#cluster/transactions/work-limits';
-import type { GradedTest } from '#grader/catalogue/graded-test';
-import { MANY, PADDING, above, paddingUpTo } from '#harness/scenario/padding';
+import { above } from '#harness/scenario/padding';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { lockKey } from '#kit/mvcc/keys';
 
@@ -24,17 +23,3 @@ export const RESOLVED_LOCKS = above(Math.floor(RESOLVE_BYTES_MAX / rollbackBytes
 
 /** The bound of a test with padding. Plain code reads each key several times, and reports one error per attempt. */
 export const PADDED_EVENTS_MAX = 1_000_000;
-
-/**
- * Lets each test run its cases again among padding, which `MvccRegion` and `ScriptedTransaction` add. A test lists the
- * setting itself only if its cases need more than `MANY` items.
- * @param unpadded the tests that stay as they are
- */
-export function withPadding(tests: readonly GradedTest[], unpadded: readonly GradedTest[] = []): GradedTest[] {
-  return tests.map((test) => {
-    if (test.kind === 'real' || unpadded.some(({ id }) => id === test.id)) return test;
-    const { settings = [], seeds } = test;
-    if (settings.some(({ name }) => name === PADDING.name)) return test;
-    return { ...test, settings: [...settings, paddingUpTo(MANY)], seeds: Math.max(2, seeds) };
-  });
-}

@@ -5,18 +5,19 @@
 import type { ScenarioContext } from '#harness/scenario/context';
 import { compareBytes, keyId } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
-import { decodeUserKey } from '#kit/mvcc/keys';
-import {
-  type CheckTxnStatusRequest,
-  type CommitRequest,
-  type GetRequest,
+import { decodeUserKey, versionKey } from '#kit/mvcc/keys';
+import type {
+  CheckTxnStatusRequest,
+  CommitRequest,
+  GetRequest,
   Op,
-  type PrewriteRequest,
-  type ScanRequest,
+  PrewriteRequest,
+  ScanRequest,
 } from '#kit/wire/kvrpc';
 
 import { entriesOf } from './padded-reader';
 import { modelOfKey } from './region-model';
+import { StoredKey } from './stored-key';
 import type { RequestName } from './transaction-requests';
 
 /** The fields of any request. */
@@ -88,40 +89,55 @@ export interface Layout {
 export function nextLayout(context: ScenarioContext, situation: Situation): Layout | undefined {
   const known = PADDED.get(context) ?? new Map<string, Padded>();
   PADDED.set(context, known);
-  const count = (state: string): { turn: number; times: number } => {
-    // A state that gets other keys only once has them before its own key, where they hide the most.
-    const padded = known.get(state) ?? { first: known.size + (known.size >> 1), times: 0 };
-    known.set(state, padded);
-    return { turn: padded.first + padded.times, times: ++padded.times };
-  };
-  const [{ turn, times }] = statesOf(situation)
-    .map(count)
-    .sort((left, right) => left.times - right.times) as [ReturnType<typeof count>];
-  const hasOtherKeys = times <= (TURNS_WITH_OTHER_KEYS[situation.name] ?? 0);
-  return times <= TURNS_MAX ? { turn, hasOtherKeys } : undefined;
+  let rarest: Padded | undefined;
+  for (const state of statesOf(situation)) {
+    // These first turns put other keys before the key, where they hide the most.
+    const { first, times } = known.get(state) ?? { first: known.size + (known.size >> 1), times: 0 };
+    known.set(state, { first, times: times + 1 });
+    if (rarest === undefined || times < rarest.times) rarest = { first, times };
+  }
+  const { first, times } = rarest!;
+  const hasOtherKeys = times < (TURNS_WITH_OTHER_KEYS[situation.name] ?? 0);
+  return times < TURNS_MAX ? { turn: first + times, hasOtherKeys } : undefined;
 }
 
 /** Two keys have the same text if the same rules apply to them. There is at least one text. */
-function statesOf({ name, request, disk, keys }: Situation): string[] {
-  const { mutations, commitVersion, currentTs, limit, version } = request;
-  const timestamp = timestampOf(request);
-  const age = (other: bigint): number => Math.sign(Number(other - timestamp));
-  const stateOf = (key: Uint8Array, i: number): unknown[] => {
-    const {
-      locks: [lock],
-      writes,
-    } = modelOfKey(disk, key);
-    const op = mutations?.[i]!.op;
-    if (lock !== undefined)
-      return ['locked', op === Op.Put, lock.kind, age(lock.startTimestamp), lock.asyncCommit !== undefined];
-    const deciding = writes.find((write) =>
-      version === undefined ? write.startTimestamp === timestamp : write.commitTimestamp <= version,
-    );
-    const [newest] = writes;
-    const isOld = newest !== undefined && newest.commitTimestamp < timestamp && version === undefined;
-    return [op, deciding?.kind, isOld ? 'old' : newest && [newest.kind, age(newest.commitTimestamp)]];
+function statesOf(situation: Situation): Set<string> {
+  const { name, request, keys } = situation;
+  const { commitVersion, currentTs, limit, mutations } = request;
+  const options = [
+    name,
+    commitVersion === 0n,
+    currentTs && currentTs - timestampOf(request),
+    limit && limit < keys.length,
+  ];
+  const states = keys.flatMap((key, i) => [stateOf(situation, key, mutations?.[i]!.op), shapeOf(key)]);
+  return new Set((keys.length === 0 ? ['no key'] : states).map((state) => `${options.join()} ${state}`));
+}
+
+function shapeOf({ length }: Uint8Array): string {
+  if (length === 0) return 'empty key';
+  return length > 1_000 ? 'long key' : 'short key';
+}
+
+function stateOf({ request, disk }: Situation, key: Uint8Array, op: Op | undefined): string {
+  const [timestamp, isRead] = [timestampOf(request), request.version !== undefined];
+  const { lock, writes, commits } = new StoredKey(disk, key);
+  const age = (other: bigint): string => {
+    if (other === timestamp) return 'equal';
+    // As a `number`, a large timestamp equals the next one.
+    if (Number(other) === Number(timestamp) && other > timestamp) return 'next';
+    return other < timestamp ? 'earlier' : 'later';
   };
-  const options = [name, commitVersion === 0n, currentTs && currentTs - timestamp, limit && limit < keys.length];
-  const states = keys.length === 0 ? ['no key'] : keys.map((key, i) => stateOf(key, i).join());
-  return [...new Set(states)].map((state) => `${options.join()} ${state}`);
+  if (lock !== undefined) return ['lock', op, lock.kind, age(lock.startTimestamp), !lock.asyncCommit].join();
+
+  const [newest] = writes;
+  if (isRead) {
+    const visible = commits.find(({ commitTimestamp }) => commitTimestamp <= timestamp);
+    const isEmpty = visible && disk.shared('default', versionKey(key, visible.startTimestamp))?.length === 0;
+    return [visible?.kind, isEmpty, newest?.kind, newest && age(newest.commitTimestamp)].join();
+  }
+  if (newest === undefined || newest.commitTimestamp < timestamp) return [op, newest ? 'old' : 'new'].join();
+  const own = writes.find(({ startTimestamp }) => startTimestamp === timestamp);
+  return [op, own?.kind, newest.kind, age(newest.commitTimestamp)].join();
 }
