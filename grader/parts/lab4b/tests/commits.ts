@@ -3,6 +3,7 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
 import { EACH_LOCK } from '#grader/parts/scenarios/mvcc/each-lock';
 import { extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
+import { COMMITTED, OWN_DELETE } from '#grader/parts/scenarios/mvcc/padded-keys';
 import { PREWRITE_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import {
   committed,
@@ -25,7 +26,13 @@ import { commitOf } from '#grader/parts/scenarios/transactions/requests';
 
 import { commitsEachLock } from './each-lock';
 import { commitsEveryKey, writesNearVersions } from './extreme-cases';
-import { commitBehindManyRecords, rolledBackMeanwhile } from './padded-cases';
+import {
+  PARTLY_COMMITTED,
+  commitBehindManyRecords,
+  commitsTheRest,
+  oneKeyCannotCommit,
+  rolledBackMeanwhile,
+} from './padded-cases';
 
 const REFERENCES = percolator('figure 6');
 
@@ -152,6 +159,10 @@ export const commitRepeated = gradedTest('lab4b', 'commit-repeated', {
   docsAnchor: 'commit',
   cases: () => [
     testCase('A repeated commit succeeds, and commits only the remaining keys', repeated, { isPart: false }),
+    testCase('A large commit can be repeated only in part', commitsTheRest, {
+      each: PARTLY_COMMITTED,
+      onlyWith: PADDING,
+    }),
     testCase('A commit and a get find a record behind many newer ones', commitBehindManyRecords, { onlyWith: PADDING }),
   ],
 });
@@ -184,6 +195,10 @@ export const commitAllOrNothing = gradedTest('lab4b', 'commit-all-or-nothing', {
   docsAnchor: 'all-or-nothing',
   cases: () => [
     testCase('A commit with a key that fails writes nothing', someKeysFail, { isPart: false }),
+    testCase('One of many keys makes a commit fail', oneKeyCannotCommit, {
+      each: [OWN_DELETE, COMMITTED],
+      onlyWith: PADDING,
+    }),
     testCase('A large commit checks its keys while it holds their latches', rolledBackMeanwhile, { onlyWith: PADDING }),
   ],
 });

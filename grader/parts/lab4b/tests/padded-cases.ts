@@ -20,6 +20,7 @@ import {
   type PaddedKey,
   ROLLED_BACK,
   UNUSED,
+  commitsOfKeys,
   followedBy,
   idleHistory,
   keysIn,
@@ -31,7 +32,7 @@ import { committedPut, lockedBy, rolledBack, unlocked } from '#grader/parts/scen
 import { modelOfKey } from '#grader/parts/scenarios/mvcc/region-model';
 import { MUCH_LATER } from '#grader/parts/scenarios/mvcc/timestamps';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
-import { ABORT } from '#grader/parts/scenarios/transactions/compare-responses';
+import { ABORT, SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
 import { expectAmongPadding } from '#grader/parts/scenarios/transactions/padded-requests';
 import { prewriteErrors } from '#grader/parts/scenarios/transactions/prewrite-errors';
 import { commitOf, lockOnly, prewriteOf, put, remove } from '#grader/parts/scenarios/transactions/requests';
@@ -112,6 +113,12 @@ export const PARTLY_PREWRITTEN: readonly Mixture[] = [
   { special: [OWN_OLD_LOCK, OWN_PUT], usual: UNUSED },
 ];
 
+/** The locks must be committed, and the keys that are committed already must stay as they are. */
+export const PARTLY_COMMITTED: readonly Mixture[] = [
+  { special: [OWN_PUT, OWN_OLD_LOCK, followedBy(COMMITTED, LATER_LOCK)], usual: COMMITTED },
+  { special: [COMMITTED, followedBy(COMMITTED, LATER_LOCK), followedBy(COMMITTED, LATER_PUT)], usual: OWN_DELETE },
+];
+
 interface Mixture {
   readonly special: readonly KeyState[];
   readonly usual: KeyState;
@@ -139,6 +146,31 @@ export async function prewritesTheRest(context: ScenarioContext, { special, usua
     property: 'repeated requests',
     why: 'Transaction 20 has locked only some of the keys. These locks must stay, and the other keys must be locked.',
   });
+}
+
+export async function commitsTheRest(context: ScenarioContext, { special, usual }: Mixture): Promise<void> {
+  const keys = paddedKeys(special, usual, padding(context, 'other keys', REQUEST_KEYS));
+  const region = await CheckedRegion.start(context, recordsOfKeys(keys));
+  await expectAmongPadding(region, 'kvCommit', commitOfKeys(keys), {
+    keys,
+    response: SUCCESS,
+    writes: commitsOfKeys(keys),
+    property: 'repeated requests',
+    why: 'Transaction 20 has committed only some of the keys. The request must commit the others.',
+  });
+}
+
+/** Each request has the padding, and one key that cannot be committed. */
+export async function oneKeyCannotCommit(context: ScenarioContext, usual: KeyState): Promise<void> {
+  const special = [ROLLED_BACK, UNUSED, EARLIER_LOCK, followedBy(ROLLED_BACK, LATER_LOCK), LATER_PUT];
+  const all = paddedKeys(special, usual, padding(context, 'other keys', REQUEST_KEYS));
+  const region = await CheckedRegion.start(context, recordsOfKeys(all));
+  for (const failing of all.filter(({ isPadding }) => !isPadding)) {
+    const keys = all.filter((key) => key.isPadding || key === failing);
+    // Also accepted, here and below: the error `retryable` instead of `abort`.
+    const expected = { keys, response: ABORT, property: 'all or nothing' } as const;
+    await expectAmongPadding(region, 'kvCommit', commitOfKeys(keys), expected);
+  }
 }
 
 export async function rolledBackMeanwhile(context: ScenarioContext): Promise<void> {

@@ -1,4 +1,5 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { OWN_DELETE, UNUSED } from '#grader/parts/scenarios/mvcc/padded-keys';
 import { committed, committedPut, lockedBy, storedValue } from '#grader/parts/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { ABORT } from '#grader/parts/scenarios/transactions/compare-responses';
@@ -10,7 +11,7 @@ import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
 import { expectRequest } from './expect-request';
-import { committedMeanwhile } from './padded-cases';
+import { committedMeanwhile, oneKeyIsCommitted } from './padded-cases';
 
 export const committedStays = gradedTest('lab4c', 'committed-stays', {
   title: "A rollback fails and writes nothing if the transaction has already committed one of the request's keys",
@@ -22,6 +23,10 @@ export const committedStays = gradedTest('lab4c', 'committed-stays', {
     testCase('A rollback of a committed key fails, whatever the kind of its record is', oneKey),
     testCase('A rollback of a committed key fails, even if the key has newer records', newerRecords),
     testCase('A rollback changes none of its keys if one of them is committed', severalKeys),
+    testCase('One of many keys makes a rollback fail', oneKeyIsCommitted, {
+      each: [OWN_DELETE, UNUSED],
+      onlyWith: PADDING,
+    }),
     testCase('A large rollback checks its keys while it holds their latches', committedMeanwhile, {
       onlyWith: PADDING,
     }),

@@ -114,6 +114,18 @@ async function rollsBackEachState(context: ScenarioContext, usual: KeyState): Pr
   });
 }
 
+/** Each request has the padding, and one committed key. */
+export async function oneKeyIsCommitted(context: ScenarioContext, usual: KeyState): Promise<void> {
+  const special = [COMMITTED, followedBy(COMMITTED, followedBy(LATER_PUT, LATER_ROLLBACK))];
+  const all = paddedKeys(special, usual, padding(context, 'other keys', REQUEST_KEYS));
+  const region = await CheckedRegion.start(context, recordsOfKeys(all));
+  for (const failing of all.filter(({ isPadding }) => !isPadding)) {
+    const keys = all.filter((key) => key.isPadding || key === failing);
+    const expected = { keys, response: ABORT, property: 'committed transactions' } as const;
+    await expectAmongPadding(region, 'kvBatchRollback', rollbackOfKeys(keys), expected);
+  }
+}
+
 export async function committedMeanwhile(context: ScenarioContext): Promise<void> {
   const keys = paddedKeys([COMMITTED], OWN_DELETE, padding(context, 'other keys', REQUEST_KEYS));
   const records = keys.flatMap(({ key }) => OWN_DELETE.records(key));
