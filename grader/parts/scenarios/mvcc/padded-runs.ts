@@ -1,13 +1,11 @@
-/** In the seed that has the largest padding, `MvccRegion` and `ScriptedTransaction` pad each case of a test. */
+/** If a run has padding, `MvccRegion` and `ScriptedTransaction` pad each of its cases. */
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, PADDING, paddingUpTo } from '#harness/scenario/padding';
+import type { Setting } from '#harness/scenario/settings';
 
-const PADDED_RUNS = new WeakSet<ScenarioContext>();
-
-/** The seeds with less padding would only repeat the same layouts, so they pad just the cases that ask for it. */
 export function padsEachCase(context: ScenarioContext): boolean {
-  return PADDED_RUNS.has(context);
+  return context.setting(PADDING) > 0;
 }
 
 /**
@@ -18,12 +16,15 @@ export function withPadding(tests: readonly GradedTest[], unpadded: readonly Gra
   return tests.map((test) => {
     if (test.kind === 'real' || unpadded.some(({ id }) => id === test.id)) return test;
     const { settings = [], seeds } = test;
-    const listed = settings.find(({ name }) => name === PADDING.name);
-    const setting = listed ?? paddingUpTo(MANY);
-    const run: typeof test.run = (context) => {
-      if (context.setting(PADDING) === setting.values[0]) PADDED_RUNS.add(context);
-      return test.run(context);
-    };
-    return { ...test, settings: listed ? settings : [...settings, setting], seeds: Math.max(2, seeds), run };
+    const listed = settings.find(({ name }) => name === PADDING.name) ?? paddingUpTo(MANY);
+    const setting = seeds > 3 ? inOneSeed(listed, seeds) : listed;
+    return { ...test, settings: [...settings.filter((each) => each !== listed), setting], seeds: Math.max(2, seeds) };
   });
+}
+
+/** With many seeds, each of the others would get only a dozen items, which cost time and find nothing. */
+function inOneSeed(setting: Setting, seeds: number): Setting {
+  // Two of three seeds draw settings.
+  const values = Array.from({ length: Math.floor((2 * seeds) / 3) }, (_, i) => (i === 1 ? setting.values[0]! : 0));
+  return { ...setting, values, isLogarithmic: false, isCyclic: true };
 }
