@@ -4,7 +4,7 @@ import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
 import { EACH_LOCK } from '#grader/parts/scenarios/mvcc/each-lock';
 import { extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
 import { COMMITTED, OWN_DELETE } from '#grader/parts/scenarios/mvcc/padded-keys';
-import { PREWRITE_KEYS, REQUEST_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
+import { PREWRITE_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import {
   committed,
   committedPut,
@@ -29,7 +29,6 @@ import { commitsEveryKey, writesNearVersions } from './extreme-cases';
 import {
   PARTLY_COMMITTED,
   commitBehindManyRecords,
-  commitsEachKindOfMany,
   commitsTheRest,
   oneKeyCannotCommit,
   rolledBackMeanwhile,
@@ -46,7 +45,6 @@ export const commitWrites = gradedTest('lab4b', 'commit-writes', {
   docsAnchor: 'commit',
   cases: () => [
     testCase('kvCommit turns locks into records that readers see', commitsEachKind, { each: BASES, isPart: false }),
-    testCase('kvCommit commits many keys in one batch', commitsEachKindOfMany, { isPart: false, onlyWith: PADDING }),
     testCase('kvCommit commits each of several similar keys', anyBytes),
     testCase('kvCommit commits extreme keys', commitsEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
     testCase('kvCommit commits thousands of keys', commitsEveryKey, { each: [manyChanges], onlyWith: PADDING }),
@@ -192,7 +190,6 @@ async function repeated(context: ScenarioContext): Promise<void> {
 export const commitAllOrNothing = gradedTest('lab4b', 'commit-all-or-nothing', {
   title: 'If kvCommit cannot commit one of its keys, it commits none of them',
   points: 1,
-  settings: [paddingUpTo(REQUEST_KEYS)],
   recordsName: true,
   references: '',
   docsAnchor: 'all-or-nothing',

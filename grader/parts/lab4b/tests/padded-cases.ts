@@ -160,18 +160,6 @@ export async function commitsTheRest(context: ScenarioContext, { special, usual 
   });
 }
 
-/** The padding is locked and has other kinds of locks among it. Each record must have the kind of its own lock. */
-export async function commitsEachKindOfMany(context: ScenarioContext): Promise<void> {
-  const keys = paddedKeys([OWN_PUT, OWN_OLD_LOCK], OWN_DELETE, padding(context, 'keys', REQUEST_KEYS));
-  const region = await CheckedRegion.start(context, recordsOfKeys(keys));
-  await expectAmongPadding(region, 'kvCommit', commitOfKeys(keys), {
-    keys,
-    response: SUCCESS,
-    writes: commitsOfKeys(keys),
-    property: 'commit of a transaction',
-  });
-}
-
 /** Each request has the padding, and one key that cannot be committed. */
 export async function oneKeyCannotCommit(context: ScenarioContext, usual: KeyState): Promise<void> {
   const special = [ROLLED_BACK, UNUSED, EARLIER_LOCK, followedBy(ROLLED_BACK, LATER_LOCK), LATER_PUT];

@@ -1,12 +1,11 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { OWN_DELETE, UNUSED } from '#grader/parts/scenarios/mvcc/padded-keys';
-import { REQUEST_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import { committed, committedPut, lockedBy, storedValue } from '#grader/parts/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { ABORT } from '#grader/parts/scenarios/transactions/compare-responses';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, paddingUpTo } from '#harness/scenario/padding';
+import { PADDING } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
@@ -17,7 +16,6 @@ import { committedMeanwhile, oneKeyIsCommitted } from './padded-cases';
 export const committedStays = gradedTest('lab4c', 'committed-stays', {
   title: "A rollback fails and writes nothing if the transaction has already committed one of the request's keys",
   points: 1,
-  settings: [paddingUpTo(REQUEST_KEYS)],
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'committed-transactions',

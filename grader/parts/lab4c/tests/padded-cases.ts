@@ -66,12 +66,6 @@ export async function scansAmongDeletedKeys(context: ScenarioContext): Promise<v
   await expectScan(context, keys, pairs);
 }
 
-export async function scansAmongValues(context: ScenarioContext): Promise<void> {
-  const keys = scannedKeys(OLD_VALUE, padding(context, 'other keys', REQUEST_KEYS));
-  const pairs = keys.flatMap(({ key, state }) => SCANNED.get(state)?.(key) ?? pair(key, 'old'));
-  await expectScan(context, keys, pairs);
-}
-
 /** Each of the states `SCANNED` comes before and behind the padding, which is one unbroken run. */
 function scannedKeys(usual: KeyState, count: number): PaddedKey[] {
   const others = Array.from({ length: count }, () => usual);

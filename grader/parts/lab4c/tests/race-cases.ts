@@ -67,6 +67,13 @@ export const RIVAL_HISTORIES: typeof HISTORIES = [
   { now: 32n, steps: [...ROLLED_BACK, prewrite(30n, KEYS), commit(30n, KEYS)] },
 ];
 
+/** Histories in which one lock or record of "a" decides, so that a request is wrong if it misses only that. */
+export const ONE_OBSTACLE_HISTORIES: typeof HISTORIES = [
+  { now: 40n, steps: [prewrite(30n, [A])] },
+  { now: 40n, steps: [prewrite(30n, [A]), commit(30n, [A])] },
+  { now: 27n, steps: [prewrite(20n, KEYS), commit(20n, [A])] },
+];
+
 const SUBSETS = [[A], [B], KEYS];
 const TWO_PHASES = SUBSETS.flatMap((keys) => [prewrite(20n, keys), commit(20n, keys)]);
 const RECOVERY = [...SUBSETS.map(rollback), status(20n, LATE), resolve(25n), resolve(0n)];
@@ -107,6 +114,8 @@ export interface Race {
   readonly isElsewhere?: boolean;
   /** Whether the test then sends all requests that must change nothing. They reveal what the solution remembers. */
   readonly probes?: boolean;
+  /** Selects the layout of the disturbed request's padding. Default: it has no padding. */
+  readonly turn?: number | undefined;
 }
 
 const CALLS_MAX = 4;
@@ -145,6 +154,29 @@ export function* unseenRacesOf(region: RegionModel, disturbed: Step): Generator<
   const gaps = [...heartbeats(region), ...sequencesFrom(region, 3)];
   for (let call = 2; call <= CALLS_MAX; call++)
     for (const others of gaps) yield { call, pause: 'before', others, isElsewhere: true };
+}
+
+/**
+ * The cases in which the disturbed request is large. They are expensive, so they are only those that reveal a short
+ * cut: the request ignores an error, or it trusts in a later call what it has read in an earlier one.
+ */
+export function* paddedRacesOf(region: RegionModel, disturbed: Step): Generator<Race> {
+  if (!isWorthPadding(disturbed)) return;
+  const writes = after(region, disturbed) !== region;
+  // Each solution resolves locks in two calls, so only these gaps cost time in every grade.
+  const gaps = sequencesFrom(region, disturbed.name === 'kvResolveLock' ? 1 : 2);
+  // The first case counts the calls.
+  yield { call: 1, pause: 'in', others: gaps[0] ?? [] };
+  for (let call = 1; call <= CALLS_MAX; call++) {
+    if (writes) yield { call, failure: 'after its reads', others: [] };
+    if (call > 1) for (const others of gaps) yield { call, pause: 'before', others, isElsewhere: true };
+  }
+}
+
+/** Among padding, the requests that name one key or many keys would add nothing to those that name both. */
+export function isWorthPadding({ request }: Step): boolean {
+  const { keys, mutations } = request as { keys?: unknown[]; mutations?: unknown[] };
+  return (keys ?? mutations ?? KEYS).length === KEYS.length;
 }
 
 function isProgress(region: RegionModel, next: RegionModel): boolean {

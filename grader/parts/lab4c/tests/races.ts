@@ -18,12 +18,15 @@ import {
   HISTORIES,
   INITIAL,
   KEYS,
+  ONE_OBSTACLE_HISTORIES,
   RIVAL_HISTORIES,
   type Race,
   type RaceRequests,
   type Step,
   after,
   followsPrimary,
+  isWorthPadding,
+  paddedRacesOf,
   racesOf,
   unseenRacesOf,
 } from './race-cases';
@@ -39,6 +42,8 @@ export interface Races {
   readonly run: (context: ScenarioContext) => Promise<void>;
   /** Like `run`, but the cases let the reads of the request fail. */
   readonly failReads: (context: ScenarioContext) => Promise<void>;
+  /** Like `run`, but the request has many other keys, and its keys have many records. */
+  readonly runPadded: (context: ScenarioContext) => Promise<void>;
 }
 
 /** Divides the cases among the seeds of a test, so that any `seeds` consecutive seeds run all of them. */
@@ -55,8 +60,12 @@ export function races(requests: RaceRequests, property: Property, seeds: number)
   return {
     seeds,
     setting,
-    run: (context) => disturbRequest(context, requests, context.setting(setting), property),
+    run: (context) => disturbRequest(context, requests, context.setting(setting), property, false),
     failReads: (context) => failReads(context, requests, context.setting(setting)),
+    async runPadded(context) {
+      await disturbRequest(context, requests, context.setting(setting), property, true);
+      await failPaddedReads(context, requests, context.setting(setting));
+    },
   };
 }
 
@@ -66,6 +75,15 @@ async function failReads(context: ScenarioContext, { disturbed }: RaceRequests, 
     const step = disturbed(now)[number - 1]!;
     const region = history.reduce(after, INITIAL);
     if (followsPrimary(after(region, step))) await context.part(() => failEachRead(context, region, step));
+  }
+}
+
+/** Like `failReads`, for the first reads of a request with many other keys. */
+async function failPaddedReads(context: ScenarioContext, { disturbed }: RaceRequests, number: number): Promise<void> {
+  for (const { now, steps: history } of ONE_OBSTACLE_HISTORIES) {
+    const [step, region] = [disturbed(now)[number - 1]!, history.reduce(after, INITIAL)];
+    if (isWorthPadding(step) && followsPrimary(after(region, step)))
+      await context.part(() => failEachRead(context, region, step, true));
   }
 }
 
@@ -80,11 +98,12 @@ async function disturbRequest(
   { disturbed, handled }: RaceRequests,
   number: number,
   property: Property,
+  isPadded: boolean,
 ): Promise<void> {
   const later = context.inputs.some('later requests', handled);
   const callsMax = new Map<readonly Step[], number>();
-  for (const listRaces of [racesOf, unseenRacesOf])
-    for (const { now, steps: history } of HISTORIES) {
+  for (const listRaces of isPadded ? [paddedRacesOf] : [racesOf, unseenRacesOf])
+    for (const [i, { now, steps: history }] of HISTORIES.entries()) {
       const step = disturbed(now)[number - 1]!;
       const region = history.reduce(after, INITIAL);
       if (!followsPrimary(after(region, step))) continue;
@@ -93,7 +112,8 @@ async function disturbRequest(
         await context.part(async () => {
           if (race.call > (callsMax.get(history) ?? Infinity)) return;
           const serial = await SerialCheck.create(context, property, INITIAL);
-          const calls = await new RaceRun(context, serial, handled, step, race).run(history, later);
+          const turn = isPadded ? number + i : undefined;
+          const calls = await new RaceRun(context, serial, handled, step, { ...race, turn }).run(history, later);
           // A failure can hide the later calls.
           if (race.failure === undefined) callsMax.set(history, Math.max(callsMax.get(history) ?? 1, calls));
         });
@@ -124,7 +144,9 @@ class RaceRun {
   async run(history: readonly Step[], later: readonly Step[]): Promise<number> {
     const { serial, step, race } = this;
     await this.send(history);
-    await serial.region.send(step.name, step.request, (...args) => this.handle(...args)).catch(this.ignoreInjected);
+    await serial.region
+      .send(step.name, step.request, (...args) => this.handle(...args), race.turn)
+      .catch(this.ignoreInjected);
     await Promise.all([this.others, Promise.allSettled(this.calls)]);
     if (race.call === 0) {
       serial.preface = `After a ${step.name}, another leader ran ${listNames(race.others)}. `;

@@ -6,6 +6,9 @@ import type { Setting } from '#harness/scenario/settings';
 import { concatBytes } from '#kit/bytes';
 import { composeTimestamp } from '#kit/timestamp';
 
+import { ROOMY_STEP } from './padded-history';
+import { padsEachCase } from './padded-runs';
+
 const BINARY_DATA: Setting<boolean> = {
   name: 'binaryData',
   meaning: 'Whether keys and values contain bytes that are not UTF-8.',
@@ -58,6 +61,11 @@ export class RunData {
 
   timestamp(timestamp: bigint | number): bigint {
     return composeTimestamp({ physicalMs: this.context.setting(TIMESTAMP_OFFSET), logical: 0 }) + BigInt(timestamp);
+  }
+
+  /** The distance between consecutive timestamps of a random test. With padding, many records fit between them. */
+  get step(): bigint {
+    return padsEachCase(this.context) ? ROOMY_STEP : 1n;
   }
 
   ttlMs(units = 3): number {
