@@ -8,7 +8,9 @@ import { assert } from '#kit/assert';
 import { printBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { type Data, SimulatedRawClient, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
-import { type RawStore, startedNode } from '#grader/parts/scenarios/store/raw-store';
+import type { RawStore } from '#grader/parts/scenarios/store/raw-store';
+
+import { startedNode } from './padded-store';
 
 /** A client in a test without crashes: every request is answered, and the test states the expected answer. */
 export class AnsweredClient {

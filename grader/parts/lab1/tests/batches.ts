@@ -9,11 +9,12 @@ import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { MAX_KEY_BYTES } from '#kit/limits';
 import { checkScan, firstDifference } from '#grader/parts/scenarios/store/check-scan';
-import { startedNode } from '#grader/parts/scenarios/store/raw-store';
 import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 
 import { AnsweredClient } from './answered-client';
+import { staysRightWhenBusy } from './busy-store';
 import { handlesManyItems } from './many-items';
+import { startedNode } from './padded-store';
 
 export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
   title: 'The changes in a batch take effect in order. If a batch changes a key twice, the last change wins',
@@ -30,6 +31,10 @@ export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
       testCase('If a batch changes a key twice, the last change wins', () => lastChangeWins(node, client)),
       testCase('A batch keeps similar keys apart, in each column family', () => changesSimilarKeys(node, client)),
       testCase('A large batch follows the same rules, and many requests get right answers', handlesManyItems, {
+        onlyWith: PADDING,
+      }),
+      testCase('All rules hold while many requests are in flight, and in long scans', staysRightWhenBusy, {
+        each: ['', 'lock'],
         onlyWith: PADDING,
       }),
     ];

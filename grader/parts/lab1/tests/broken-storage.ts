@@ -8,7 +8,7 @@ import { contains } from '#kit/store/key-range';
 export type Place = 'write' | 'reader' | 'read' | 'second entry';
 
 /**
- * A storage that throws a given error at one kind of operation, and tracks its open readers. Its one entry is "k"="v".
+ * A storage that throws a given error at one kind of operation, and tracks its open readers. Its first entry is "k"="v".
  */
 export class BrokenStorage {
   /** How often a request has reached the operation that fails. */
@@ -16,9 +16,11 @@ export class BrokenStorage {
   /** The open readers, each with the stack trace of the call that opened it. */
   private readonly open = new Map<StorageReader, Error>();
 
+  /** @param otherEntries the number of entries that an iterator returns after the first one, before it can fail */
   constructor(
     private readonly place: Place,
     private readonly error: Error,
+    private readonly otherEntries = 0,
   ) {}
 
   /** Returns the object that is passed to the solution. It exposes only the methods of `Storage`. */
@@ -61,6 +63,8 @@ export class BrokenStorage {
     return Object.freeze<StorageIterator>({
       next: () => {
         if (hasEntry && ++entries === 1) return Promise.resolve({ key: bytesOf('k'), value: bytesOf('v') });
+        if (hasEntry && entries <= 1 + this.otherEntries)
+          return Promise.resolve({ key: Uint8Array.of(0x6c, entries >> 8, entries), value: new Uint8Array(1_024) });
         return this.fail('second entry') ?? Promise.resolve(undefined);
       },
       close: () => undefined,

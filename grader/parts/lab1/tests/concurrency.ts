@@ -8,10 +8,10 @@ import { History } from '#harness/scenario/history';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { COLUMN_FAMILIES, DEFAULT_COLUMN_FAMILY } from '#kit/column-family';
 import { SimulatedRawClient } from '#grader/parts/scenarios/store/simulated-raw-client';
-import { rawStore } from '#grader/parts/scenarios/store/raw-store';
 
 import { HELD_REQUEST, INTERLEAVINGS, holdsOneRequest } from './held-requests';
 import { type MapHistory, type MapRequest, sendRequest } from './map-requests';
+import { paddedStore } from './padded-store';
 
 const FAMILY = purpose('concurrency: column family');
 const KEY = purpose('concurrency: key');
@@ -70,7 +70,7 @@ export const concurrentRequestsInCrashes = gradedTest('lab1', 'concurrent-reques
  * Each client uses one column family, and each column family is a map of its own.
  */
 async function runClients(context: ScenarioContext): Promise<void> {
-  const store = rawStore(context);
+  const store = paddedStore(context);
   await store.start();
   context.injectFaults([store], { untilMs: FAULTS_UNTIL_MS });
   const histories = new Map<string, MapHistory>();

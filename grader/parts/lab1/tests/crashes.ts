@@ -11,7 +11,9 @@ import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
 import { COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteBatch } from '#kit/engine';
 import { SimulatedRawClient } from '#grader/parts/scenarios/store/simulated-raw-client';
-import { type RawStore, rawStore } from '#grader/parts/scenarios/store/raw-store';
+import type { RawStore } from '#grader/parts/scenarios/store/raw-store';
+
+import { paddedStore } from './padded-store';
 
 const PAUSE = purpose('crash test: pause between requests');
 const WHAT = purpose('crash test: what to do');
@@ -39,7 +41,7 @@ export const acknowledgedSurvives = gradedTest('lab1', 'acknowledged-survives-cr
   references: ACID,
   docsAnchor: 'durability',
   async run(context) {
-    const store = rawStore(context);
+    const store = paddedStore(context);
     await store.start();
     context.injectFaults([store], { untilMs: FAULTS_UNTIL_MS });
     const writers = ['x', 'y', 'z'].map((key) => new SingleWriter(context, store, key));
@@ -174,7 +176,7 @@ export const batchAtomic = gradedTest('lab1', 'batch-atomic-in-crash', {
   references: ACID,
   docsAnchor: 'atomicity',
   async run(context) {
-    const store = rawStore(context);
+    const store = paddedStore(context);
     await store.start();
     context.injectFaults([store], { untilMs: FAULTS_UNTIL_MS });
     const reader = context.client();

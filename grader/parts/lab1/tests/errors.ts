@@ -1,17 +1,16 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import type { RawNode } from '#cluster/raw-node';
 import { check } from '#harness/scenario/check';
-import type { ScenarioContext } from '#harness/scenario/context';
 import { printObject } from '#harness/scenario/print-object';
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { MAX_KEY_BYTES } from '#kit/limits';
-import { startedNode } from '#grader/parts/scenarios/store/raw-store';
 import { valueIn } from '#grader/parts/scenarios/store/simulated-raw-client';
 
 import { AnsweredClient } from './answered-client';
 import { PROPERTY, checkRejected, expectErrorResponse, put } from './expect-error';
 import { withLastingResponses } from './lasting-responses';
+import { startedNode } from './padded-store';
 
 export const refusalsChangeNothing = gradedTest('lab1', 'refusals-change-nothing', {
   title: 'If the column family is unknown or the key is too large, a request returns an error and changes nothing',
@@ -28,7 +27,7 @@ export const refusalsChangeNothing = gradedTest('lab1', 'refusals-change-nothing
     return [
       testCase('A get or a scan accepts a key that is too large to write', () => readsLongKey(node, long)),
       testCase('An invalid batch or request fails with its error code, and changes nothing', () =>
-        refusesInvalidInput(context, node, client, long),
+        refusesInvalidInput(node, client, long),
       ),
       testCase('A key can have the maximum length, and a longer one is not cut', () => storesLongestKey(client, long)),
       testCase('A refused write does not make concurrent writes fail', () => sparesOtherWrites(node, client, long)),
@@ -60,12 +59,7 @@ async function readsLongKey(node: RawNode, long: Uint8Array): Promise<void> {
 }
 
 /** Each batch changes the key "kept" before its invalid operation. A batch is atomic, so "kept" must not change. */
-async function refusesInvalidInput(
-  context: ScenarioContext,
-  node: RawNode,
-  client: AnsweredClient,
-  long: Uint8Array,
-): Promise<void> {
+async function refusesInvalidInput(node: RawNode, client: AnsweredClient, long: Uint8Array): Promise<void> {
   const remove = (cf: string, key: Uint8Array): WriteOperation => ({ type: 'delete', cf, key });
   const refuse = (code: string, what: string, ...batch: WriteOperation[]): Promise<void> =>
     checkRejected(code, what, () => node.storage.write(batch));
@@ -74,8 +68,6 @@ async function refusesInvalidInput(
   await refuse('UnknownColumnFamily', 'a batch whose last operation names an unknown family', putKept, putUnknown);
   await refuse('UnknownColumnFamily', 'a delete from an unknown family', removeKept, remove('Default', bytesOf('k')));
   await refuse('KeyTooLarge', 'a batch whose last key is too large', putKept, put('default', long));
-  const many = [...Array<WriteOperation>(context.inputs.size('operations', 1_100)).fill(putKept), put('default', long)];
-  await refuse('KeyTooLarge', `a batch of ${many.length} operations whose last key is too large`, ...many);
   await refuse('KeyTooLarge', 'a delete of a key that is too large', removeKept, remove('default', long));
   await expectRefusals(withLastingResponses(node), long);
   const refused = await node.rawGet({ key: bytesOf('kept'), cf: 'nobody' });

@@ -4,9 +4,9 @@ import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
 import type { KeyValue, WriteBatch, WriteOperation } from '#kit/engine';
 import type { Storage } from '#kit/storage';
-import { startedNode } from '#grader/parts/scenarios/store/raw-store';
 
 import { AnsweredClient } from './answered-client';
+import { startedNode } from './padded-store';
 
 const ENTRIES = 300;
 const SCANS = 3;

@@ -43,10 +43,8 @@ async function start(context: ScenarioContext, engine: Engine): Promise<RawNode>
 
 /** The small entries of a large batch. `handlesManyItems` has the largest batch. */
 function others(context: ScenarioContext): KeyValue[] {
-  return numberedEntries('s', padding(context, 'other puts', OTHER_PUTS_MAX));
+  return numberedEntries('s', padding(context, 'other puts', MANY));
 }
-
-const OTHER_PUTS_MAX = 1_100;
 
 async function expectScan(node: RawNode, limit: number, expected: readonly KeyValue[], when: string): Promise<void> {
   const what = `scan from "", limit ${limit}, ${when}`;
@@ -171,17 +169,15 @@ function writesWithOperations(engine: RecordedEngine, first: number): RecordedWr
   return engine.writes.slice(first).filter(({ batch }) => batch.length > 0);
 }
 
-/** The contracts compare each write with all others in flight, so a report would take minutes with thousands. */
-const WRITES_IN_FLIGHT = 300;
-
+/** The contracts compare each write with all others in flight, so a report would take minutes with more than `MANY`. */
 async function writeAll(
   engine: RecordedEngine,
   entries: readonly KeyValue[],
   what: string,
   write: (entry: KeyValue) => Promise<RawPutResponse>,
 ): Promise<void> {
-  for (let start = 0; start < entries.length; start += WRITES_IN_FLIGHT) {
-    const responses = await Promise.all(entries.slice(start, start + WRITES_IN_FLIGHT).map(write));
+  for (let start = 0; start < entries.length; start += MANY) {
+    const responses = await Promise.all(entries.slice(start, start + MANY).map(write));
     const one = `${what}, one of ${responses.length} at the same time`;
     for (const response of responses) checkDone(response, one);
     const last = engine.writes.findLast(({ batch, sync }) => sync || batch.length > 0);
@@ -289,7 +285,7 @@ export async function stopsDuringLargeWrite(context: ScenarioContext): Promise<v
     hasStored: () => true,
   });
   const writing = node.storage.write(batch).then(() => 'success', String);
-  const later = numberedEntries('t', padding(context, 'writes in flight', WRITES_IN_FLIGHT)).map((entry) =>
+  const later = numberedEntries('t', padding(context, 'writes in flight', MANY)).map((entry) =>
     node.storage.write(putsOf('default', [entry])).then(() => 'success', String),
   );
   await node.stop();

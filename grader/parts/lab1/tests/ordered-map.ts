@@ -4,7 +4,7 @@
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
-import { type RawStore, makeRawNode, rawService, rawStore } from '#grader/parts/scenarios/store/raw-store';
+import { type RawStore, makeRawNode, rawService } from '#grader/parts/scenarios/store/raw-store';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { chooseBetween, chooseWeighted, purpose } from '#harness/simulation/choices/choices';
 import { bytesOf, compareBytes, concatBytes, toHex } from '#kit/bytes';
@@ -12,6 +12,7 @@ import { TypeKVError } from '#kit/errors';
 import type { Storage } from '#kit/storage';
 
 import { AnsweredClient } from './answered-client';
+import { paddedStore } from './padded-store';
 
 const OPERATION = purpose('ordered map: operation');
 const FAMILY = purpose('ordered map: family');
@@ -44,7 +45,7 @@ export const likeAnOrderedMap = gradedTest('lab1', 'like-an-ordered-map', {
   references: '',
   docsAnchor: 'requests',
   async run(context) {
-    const store = context.setting(CLUSTER_INPUTS) ? restrictedStore(context) : rawStore(context);
+    const store = context.setting(CLUSTER_INPUTS) ? restrictedStore(context) : paddedStore(context);
     await store.start();
     const client = new AnsweredClient(context, store, 'ordered map');
     const maps = FAMILIES.map(() => new OrderedMapModel());

@@ -3,6 +3,7 @@ import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { loadPerSubject } from '#harness/scenario/node-code';
 import { check } from '#harness/scenario/check';
+import { MANY, padding } from '#harness/scenario/padding';
 import { printObject } from '#harness/scenario/print-object';
 import type { Modules } from '#harness/simulation/modules';
 import { bytesOf } from '#kit/bytes';
@@ -29,7 +30,7 @@ export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-thro
     await store.start();
     return [
       testCase('A request returns a TypeKVError, rethrows other errors, and closes its reader', meetsEachError, {
-        each: failures(store.service!),
+        each: failures(store.service!, padding(context, 'other entries', MANY)),
       }),
       testCase('If the engine fails a write, the storage passes the DiskError to its caller', expectDiskErrorPassedOn),
       testCase('Whichever read fails, a request reports the error or gives the right answer', failsEachRead, {
@@ -43,7 +44,7 @@ export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-thro
         isPart: true,
       }),
       testCase('A request does not repeat a write that has failed', writesOnce, {
-        each: failures(store.service!).filter(({ place }) => place === 'write'),
+        each: failures(store.service!, 0).filter(({ place }) => place === 'write'),
         onlyWith: CLUSTER_INPUTS,
         isPart: true,
       }),
@@ -55,10 +56,11 @@ export const otherErrorsPassThrough = gradedTest('lab1', 'other-errors-pass-thro
  * A request may answer as usual if it never makes the call that fails. Instead of rethrowing an error, it may throw a
  * new one whose `cause` is that error.
  */
-async function meetsEachError(_: ScenarioContext, failure: Failure): Promise<void> {
+async function meetsEachError(context: ScenarioContext, failure: Failure): Promise<void> {
+  const earlier = failure.otherEntries === undefined ? padding(context, 'earlier failures', MANY) : 0;
   await expectThrown(failure, new RangeError('injected by the test'));
-  await expectThrown(failure, Object.assign(new Error('no space left on device'), { code: 'ENOSPC' }));
-  await expectAnswered(failure, new TypeKVError('DiskError', 'injected by the test'));
+  await expectThrown(failure, Object.assign(new Error('no space left on device'), { code: 'ENOSPC' }), earlier);
+  await expectAnswered(failure, new TypeKVError('DiskError', 'injected by the test'), earlier);
 }
 
 /**
@@ -111,13 +113,21 @@ interface Failure {
   readonly place: Place;
   /** The fields of the answer besides `error`. */
   readonly fields: readonly string[];
+  readonly otherEntries?: number;
   send(storage: Storage): Promise<object>;
 }
 
-function failures({ rawGet, rawPut, rawDelete, rawScan }: Modules['#labs/lab1/raw-api']): readonly Failure[] {
+function failures(
+  { rawGet, rawPut, rawDelete, rawScan }: Modules['#labs/lab1/raw-api'],
+  otherEntries: number,
+): readonly Failure[] {
   const [key, value, cf] = [bytesOf('k'), bytesOf('new'), ''];
   const get = { fields: ['value', 'notFound'], send: (storage: Storage) => rawGet(storage, { key, cf }) };
-  const scan = { fields: ['kvs'], send: (storage: Storage) => rawScan(storage, { startKey: key, limit: 5, cf }) };
+  const scan = {
+    fields: ['kvs'],
+    send: (storage: Storage) => rawScan(storage, { startKey: key, limit: 5 + otherEntries, cf }),
+  };
+  const last = otherEntries === 0 ? 'the second entry' : `entry ${2 + otherEntries}`;
   return [
     {
       what: 'put, when the write fails',
@@ -135,7 +145,7 @@ function failures({ rawGet, rawPut, rawDelete, rawScan }: Modules['#labs/lab1/ra
     { what: 'get, when the read fails', place: 'read', ...get },
     { what: 'scan, when no reader can be opened', place: 'reader', ...scan },
     { what: 'scan, when no iterator can be opened', place: 'read', ...scan },
-    { what: 'scan, when reading the second entry fails', place: 'second entry', ...scan },
+    { what: `scan, when reading ${last} fails`, place: 'second entry', otherEntries, ...scan },
   ];
 }
 
@@ -144,11 +154,24 @@ function isSuccess(answer: { readonly error?: unknown } | undefined): boolean {
   return answer?.error === '';
 }
 
-async function expectThrown({ what, place, send }: Failure, bug: Error): Promise<void> {
-  const broken = new BrokenStorage(place, bug);
+/** Creates the storage of a failure, and sends it the earlier requests, which fail in the same way. */
+async function failBefore(
+  { place, otherEntries, send }: Failure,
+  error: Error,
+  earlier: number,
+): Promise<{ broken: BrokenStorage; storage: Storage }> {
+  const broken = new BrokenStorage(place, error, otherEntries);
+  const storage = broken.view();
+  for (let i = 0; i < earlier; i++) await Promise.try(send, storage).catch(() => undefined);
+  return { broken, storage };
+}
+
+async function expectThrown(failure: Failure, bug: Error, earlier = 0): Promise<void> {
+  const { what, send } = failure;
+  const { broken, storage } = await failBefore(failure, bug, earlier);
   const where = `${what} with the injected error "${String(bug)}"`;
   try {
-    const answer = await send(broken.view());
+    const answer = await send(storage);
     check(
       broken.failures === 0,
       PROPERTY,
@@ -161,8 +184,9 @@ async function expectThrown({ what, place, send }: Failure, bug: Error): Promise
   broken.expectNoneOpen(where);
 }
 
-async function expectAnswered({ what, place, fields, send }: Failure, error: TypeKVError): Promise<void> {
-  const broken = new BrokenStorage(place, error);
+async function expectAnswered(failure: Failure, error: TypeKVError, earlier: number): Promise<void> {
+  const { what, fields, send } = failure;
+  const { broken, storage } = await failBefore(failure, error, earlier);
   const expected = errorText(error);
   const where = `${what} with the injected error "${expected}"`;
   const thrown = (found: unknown): never => {
@@ -174,7 +198,7 @@ async function expectAnswered({ what, place, fields, send }: Failure, error: Typ
     );
     throw found;
   };
-  const request = async (): Promise<object> => send(broken.view());
+  const request = async (): Promise<object> => send(storage);
   const answer = (await request().catch(thrown)) as Readonly<Record<string, unknown>>;
   check(
     broken.failures === 0 || answer?.['error'] === expected,

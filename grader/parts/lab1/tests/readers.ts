@@ -9,13 +9,14 @@ import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, printBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import type { EngineIterator, EngineSnapshot, KeyValue } from '#kit/engine';
-import { type RawStore, startedNode, tracedNode } from '#grader/parts/scenarios/store/raw-store';
+import { type RawStore, tracedNode } from '#grader/parts/scenarios/store/raw-store';
 import { checkDone, entriesIn, valueIn } from '#grader/parts/scenarios/store/simulated-raw-client';
 
 import { answeredClient } from './answered-client';
 import { expectErrorResponse } from './expect-error';
 import { closesAfterLargeReads, copiesLargeValues, outlivesManyWrites } from './many-items';
 import { withLastingResponses } from './lasting-responses';
+import { startedNode } from './padded-store';
 
 const PROPERTY = 'snapshot';
 const SNAPSHOTS = 'Berenson et al., A Critique of ANSI SQL Isolation Levels (1995), section 4.2';

@@ -7,11 +7,12 @@ import { leak, openedAt } from '#harness/simulation/disk/simulated-engine';
 import { bytesOf } from '#kit/bytes';
 import type { Engine } from '#kit/engine';
 import { quantity } from '#kit/quantity';
-import { type RawStore, makeRawNode, rawService, tracedNode } from '#grader/parts/scenarios/store/raw-store';
+import { type RawStore, tracedNode } from '#grader/parts/scenarios/store/raw-store';
 
 import { AnsweredClient } from './answered-client';
 import { PROPERTY, checkRejected, expectErrorResponse, put } from './expect-error';
 import { stopsDuringLargeWrite } from './many-items';
+import { paddedNode } from './padded-store';
 
 export const beforeStartAfterStop = gradedTest('lab1', 'before-start-after-stop', {
   title: 'Requests fail before start() and after stop(). stop() waits for the writes in flight, and closes the engine',
@@ -31,9 +32,9 @@ export const beforeStartAfterStop = gradedTest('lab1', 'before-start-after-stop'
 
 async function startsAndStops(context: ScenarioContext): Promise<void> {
   let engine: Engine | undefined;
-  const store = context.store(async (interfaces, code) => {
+  const store: RawStore = context.store(async (interfaces, code) => {
     engine = interfaces.engine;
-    return rawService(makeRawNode(code, interfaces.engine));
+    return paddedNode(context, code, interfaces.engine, store.incarnations > 1 ? 0 : undefined);
   });
   await store.start();
   const node = tracedNode(context, store);

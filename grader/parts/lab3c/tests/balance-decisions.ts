@@ -4,6 +4,7 @@ import { equalValues, printBoth } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeCode } from '#harness/scenario/node-code';
+import { MANY, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { BalanceInput, BalanceStore, RegionMove } from '#kit/scheduler/balance';
@@ -13,17 +14,26 @@ import { frozen, share } from '#harness/simulation/own-data';
 import { returns } from '#harness/trace/facts';
 
 import { bestMove, whyForbidden } from './balance-model';
+import { type CrowdedInput, amongRegions, amongStores } from './crowded-input';
+
+/** A solution may compare all pairs of stores for each region, so there are fewer stores than regions. */
+const OTHER_STORES_MAX = 350;
 
 /** Calls the solution's balancer with test inputs, and checks its decisions. */
 export class BalanceDecisions {
+  /** Modules that keep their variables. They get the inputs with other stores, each with new region ids. */
+  private longRunning: NodeCode | undefined;
+  private nextRegionId = 1;
+
   private constructor(
+    private readonly context: ScenarioContext,
     private code: NodeCode,
     private readonly notes: SubjectNotes,
   ) {}
 
   static async start(context: ScenarioContext): Promise<BalanceDecisions> {
     const code = await loadCode(context);
-    return new BalanceDecisions(code, code.subject('scheduler'));
+    return new BalanceDecisions(context, code, code.subject('scheduler'));
   }
 
   /** Returns the solution's move for a new cluster, and checks that the solution has not modified the input. */
@@ -47,22 +57,71 @@ export class BalanceDecisions {
     return move;
   }
 
-  private call(input: BalanceInput, describe: () => string): RegionMove | undefined {
+  private call(input: BalanceInput, describe: () => string, code = this.code): RegionMove | undefined {
     this.notes.call(
       () => `balanceRegion of ${describe()}`,
       () => ({ method: 'balanceRegion' }),
     );
-    const move = this.code.load('#labs/lab3c/balance-region').balanceRegion(input) ?? undefined;
+    const move = code.load('#labs/lab3c/balance-region').balanceRegion(input) ?? undefined;
     this.notes.result(() => returns(describeMove(move)));
     return move && moveOf(move.regionId, move.fromStore, move.toStore);
   }
 
   /**
    * Expects this move, or one that is equally good: with another store of the same size, or another region whose peer
-   * has the same role. `undefined` expects no move.
+   * has the same role. `undefined` expects no move. A seed with padding asks again, among other regions and stores.
    */
   expectMove(input: BalanceInput, expected: RegionMove | undefined, property: Property, why: string): void {
     const move = this.decide(input);
+    this.checkMove(input, move, expected, property, why);
+    const count = padding(this.context, 'other regions', MANY);
+    if (count === 0) return;
+
+    const expectAmong = ({ what, input: crowded, originals }: CrowdedInput, code: NodeCode): void => {
+      const { stores, regions } = crowded;
+      for (const shared of [crowded, stores, regions]) Object.freeze(shared);
+      const found = this.call(crowded, () => `${stores.length} stores and ${regions.length} regions`, code);
+      // The move is judged in the small input. A copy of a region stands for that region.
+      const copy = originals[regions.findIndex(({ region }) => region.id === found?.regionId)];
+      const judged = found && { ...found, regionId: copy?.region.id ?? -1 };
+      const isTooLarge = copy !== undefined && !input.regions.includes(copy);
+      const lead = `${why}. A second input also has ${what}`;
+      check(
+        !isTooLarge,
+        'tolerance',
+        () => `${lead}. Expected that none of these moves, found ${describeMove(found)}.`,
+      );
+      this.checkMove(input, judged, expected, property, lead);
+    };
+    for (const place of ['before', 'behind'] as const)
+      expectAmong(amongRegions(input, move, count, place), this.code.fresh());
+    this.longRunning ??= this.afterEarlierCalls(input);
+    const otherStores = padding(this.context, 'other stores', OTHER_STORES_MAX);
+    expectAmong(this.withNewIds(input, otherStores), this.longRunning);
+    this.notes.simulation.reportProgress();
+  }
+
+  private afterEarlierCalls(input: BalanceInput): NodeCode {
+    const code = this.code.fresh();
+    const { balanceRegion } = code.load('#labs/lab3c/balance-region');
+    for (let left = padding(this.context, 'earlier calls', MANY); left > 0; left--)
+      balanceRegion(this.withNewIds(input, 0).input);
+    return code;
+  }
+
+  private withNewIds(input: BalanceInput, otherStores: number): CrowdedInput {
+    const crowded = amongStores(input, otherStores, this.nextRegionId);
+    this.nextRegionId += input.regions.length;
+    return crowded;
+  }
+
+  private checkMove(
+    input: BalanceInput,
+    move: RegionMove | undefined,
+    expected: RegionMove | undefined,
+    property: Property,
+    why: string,
+  ): void {
     const [wanted, found] = printBoth(expected, move, describeMove);
     const forbidden = move && whyForbidden(input, move);
     check(

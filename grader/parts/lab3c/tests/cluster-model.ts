@@ -1,7 +1,6 @@
 import { compareBytes } from '#kit/bytes';
-import type { StoreCounters } from '#kit/scheduler/cluster-info';
+import { NO_COUNTERS, type StoreCounters } from '#kit/scheduler/cluster-info';
 import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
-import { peerOnStore } from '#kit/store/region';
 
 /** A brute-force model of the scheduler's view of the cluster: a list of regions with linear search. */
 export class ClusterModel {
@@ -38,16 +37,15 @@ function startsBeforeEnd(left: RegionInfo, { region: { endKey } }: RegionInfo): 
 
 /** Recomputes the counters of each store from its regions. Stores without peers are omitted. */
 export function recount(infos: readonly RegionInfo[]): Map<number, StoreCounters> {
-  const storeIds = new Set(infos.flatMap(({ region }) => region.peers.map(({ storeId }) => storeId)));
-  return new Map([...storeIds].map((storeId) => [storeId, countersOn(storeId, infos)]));
-}
-
-function countersOn(storeId: number, infos: readonly RegionInfo[]): StoreCounters {
-  const own = infos.filter((info) => peerOnStore(info.region, storeId) !== undefined);
-  return {
-    regionCount: own.length,
-    leaderCount: own.filter(({ leader }) => leader.storeId === storeId).length,
-    pendingCount: own.filter((info) => isPending(info, peerOnStore(info.region, storeId)!.id)).length,
-    regionSize: own.reduce((sum, { approximateSize }) => sum + approximateSize, 0),
-  };
+  const sums = new Map<number, StoreCounters>();
+  for (const info of infos)
+    for (const { id, storeId } of info.region.peers) {
+      const sum = sums.get(storeId) ?? { ...NO_COUNTERS };
+      sums.set(storeId, sum);
+      sum.regionCount++;
+      sum.regionSize += info.approximateSize;
+      if (info.leader.storeId === storeId) sum.leaderCount++;
+      if (isPending(info, id)) sum.pendingCount++;
+    }
+  return sums;
 }

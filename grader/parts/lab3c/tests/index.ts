@@ -1,5 +1,6 @@
 import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { listPadding } from '#grader/parts/scenarios/list-padding';
 
 import { anyOrder } from './any-order';
 import { convergence } from './convergence';
@@ -17,6 +18,9 @@ import { storeCounters } from './store-counters';
 import { tolerance } from './tolerance';
 
 const STRICT = { 'boundary of the tolerance': [tolerance, randomBalance] };
+
+/** The tests that do not start a `ReportedCluster`, and do not call `expectMove`. Those two add the padding. */
+const UNPADDED = [anyOrder, noBackAndForth, convergence, newStore, downStore, mixed].map(({ id }) => id);
 
 export const tests: readonly GradedTest[] = checkDetailsOnlyIn(STRICT, [
   // Region heartbeats.
@@ -40,4 +44,4 @@ export const tests: readonly GradedTest[] = checkDetailsOnlyIn(STRICT, [
   newStore,
   downStore,
   mixed,
-]);
+]).map((test) => (UNPADDED.includes(test.id) ? test : listPadding(test)));

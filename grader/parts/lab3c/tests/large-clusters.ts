@@ -5,9 +5,9 @@
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, padding } from '#harness/scenario/padding';
-import type { Setting } from '#harness/scenario/settings';
 import { frozen } from '#harness/simulation/own-data';
 import type { Property } from '#harness/verdict/property';
+import { quantity } from '#kit/quantity';
 import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-info';
@@ -136,7 +136,7 @@ export async function decidesAgain(context: ScenarioContext): Promise<void> {
 export async function heartbeatsAmongRegions(context: ScenarioContext): Promise<void> {
   const count = 3 + padding(context, 'other regions');
   const at = (i: number): SampleOptions => ({ id: i + 1, range: rangeAt(i, count), pending: [2], confVer: 2, term: 2 });
-  const cluster = await ReportedCluster.start(context);
+  const cluster = await ReportedCluster.start(context, { regionsMax: 0 });
   cluster.preload(Array.from({ length: count }, (_, i) => sampleInfo(at(i))));
   const expect = (isAccepted: boolean, property: Property, options: SampleOptions, why: string): void => {
     context.simulation.reportProgress();
@@ -179,7 +179,8 @@ const REPLACED_MAX = 4_200;
 export async function staleAgain(context: ScenarioContext): Promise<void> {
   const count = 1 + padding(context, 'earlier heartbeats', MANY);
   const known = { version: 2, confVer: 2, term: 2 };
-  const cluster = await ReportedCluster.knowing(context, known);
+  const cluster = await ReportedCluster.start(context, { regionsMax: 0 });
+  cluster.report(sampleInfo(known));
   for (const [field, property] of [
     ['term', 'deposed leaders'],
     ['version', 'stale heartbeats'],
@@ -194,30 +195,11 @@ export async function staleAgain(context: ScenarioContext): Promise<void> {
           `Heartbeat ${number} in a row has a lower ${field}. Expected that it is refused, found that it is accepted.`,
       );
   }
-  const next = { ...known, size: 99 };
-  cluster.expectAccepted(next, 'region heartbeats', 'earlier refusals do not matter');
-  cluster.expectRegions([sampleInfo(next)], 'region heartbeats', 'A heartbeat was accepted after many stale ones');
-}
-
-export const KNOWN_REGIONS: Setting<number> = {
-  name: 'knownRegions',
-  meaning: 'The number of regions that the scheduler knows before one more reports.',
-  default: 0,
-  values: [300, LARGE_CLUSTER],
-};
-
-export async function countedAmongMany(context: ScenarioContext): Promise<void> {
-  const count = context.inputs.size('known regions', context.setting(KNOWN_REGIONS));
-  const bound = (position: number): string => String(position).padStart(5, '0');
-  const infoAt = (i: number): RegionInfo => sampleInfo({ id: i + 1, range: [bound(i), bound(i + 1)], pending: [2] });
-  const cluster = await ReportedCluster.start(context);
-  cluster.preload(Array.from({ length: count }, (_, i) => infoAt(i)));
-  cluster.report(infoAt(count));
-  const when =
-    `The scheduler knew ${count} regions of 10 bytes, with their leaders on store 1 and pending peers on store 2. ` +
-    'One more such region has reported';
-  const all = count + 1;
-  const sums = { regionCount: all, leaderCount: 0, pendingCount: 0, regionSize: 10 * all };
-  cluster.expectStore(1, { ...sums, leaderCount: all }, 'store counters', when);
-  cluster.expectStore(2, { ...sums, pendingCount: all }, 'store counters', when);
+  for (let size = 1; size <= count; size++) {
+    const next = { ...known, size, pending: size % 2 === 0 ? [2] : [] };
+    const when = `After many stale heartbeats, ${quantity(size, 'heartbeat')} had the same epoch and term`;
+    cluster.expectAccepted(next, 'region heartbeats', 'earlier heartbeats do not matter');
+    cluster.expectRegions([sampleInfo(next)], 'region heartbeats', when);
+    cluster.expectCounters('store counters', when);
+  }
 }

@@ -7,6 +7,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
+import { MANY } from '#harness/scenario/padding';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 import { describeInfo, describeInfos, indented } from '#grader/parts/scenarios/describe';
@@ -43,7 +44,7 @@ export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
   docsAnchor: 'store-counters',
   async run(context) {
     const draws = new Draws(context, HEARTBEATS);
-    const cluster = await ReportedCluster.start(context);
+    const cluster = await ReportedCluster.start(context, { earlierCallsMax: MANY });
     const model = new ClusterModel();
     const regions = new RandomRegions(draws);
     const inFlight: RegionInfo[] = [];

@@ -6,6 +6,7 @@ import { compareLists } from '#harness/checkers/compare';
 import { equalValues, printBoth } from '#harness/checkers/difference';
 import { type Mismatch, check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { MANY, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { ClusterInfo, type StoreCounters } from '#kit/scheduler/cluster-info';
@@ -26,6 +27,7 @@ import { frozen, share } from '#harness/simulation/own-data';
 import { returns } from '#harness/trace/facts';
 
 import { recount } from './cluster-model';
+import { CrowdedCluster } from './crowded-cluster';
 
 type HeartbeatModule = Modules['#labs/lab3c/region-heartbeat'];
 
@@ -52,6 +54,8 @@ export class ReportedCluster {
   private readonly notes: SubjectNotes;
   /** The names of all regions that the report has shown so far. */
   private readonly shown = new Map<string, string>();
+  /** In a seed with padding, these schedulers get each heartbeat too. */
+  private crowded: readonly CrowdedCluster[] = [];
 
   /** @param name identifies the scheduler in messages */
   constructor(code: ScriptedCode, name = 'scheduler') {
@@ -59,8 +63,17 @@ export class ReportedCluster {
     this.notes = code.subject(name);
   }
 
-  static async start(context: ScenarioContext): Promise<ReportedCluster> {
-    return new ReportedCluster(await loadCode(context));
+  static async start(
+    context: ScenarioContext,
+    { regionsMax = MANY, earlierCallsMax = 0 } = {},
+  ): Promise<ReportedCluster> {
+    const code = await loadCode(context);
+    const cluster = new ReportedCluster(code);
+    const count = padding(context, 'other regions', regionsMax);
+    if (count === 0) return cluster;
+    cluster.crowded = (['before', 'behind'] as const).map((place) => new CrowdedCluster(code.fresh(), place, count));
+    for (const each of cluster.crowded) each.hearFromOthers(earlierCallsMax);
+    return cluster;
   }
 
   /** A scheduler that has accepted these heartbeats. */
@@ -96,8 +109,11 @@ export class ReportedCluster {
     return { regions: this.cluster.regions.all().map(plainInfo), counters: plainCounters(this.cluster.counters) };
   }
 
-  /** @returns whether the heartbeat was accepted */
-  report(info: RegionInfo): boolean {
+  /**
+   * @param isFree whether the solution may accept or refuse the heartbeat, as it likes
+   * @returns whether the heartbeat was accepted
+   */
+  report(info: RegionInfo, isFree = false): boolean {
     this.notes.call(
       () => `handleRegionHeartbeat of ${describeInfo(info)}`,
       () => ({ method: 'handleRegionHeartbeat' }),
@@ -112,6 +128,19 @@ export class ReportedCluster {
       'region heartbeats',
       () => `Expected that handleRegionHeartbeat returns true or false, found ${String(result)}.`,
     );
+    // After a free choice that differs, the two schedulers can no longer be compared.
+    this.crowded = this.crowded.filter((each) => {
+      const isSame = each.report(info) === result;
+      const outcome = result ? 'accepted' : 'refused';
+      check(
+        isSame || isFree,
+        'stale heartbeats',
+        () => `${each.describe(info)}The first scheduler has ${outcome} it. Expected the same of the second one.`,
+      );
+      if (isSame) each.expectLike(this.cluster, info);
+      return isSame;
+    });
+    this.notes.simulation.reportProgress();
     return result;
   }
 
@@ -161,7 +190,7 @@ export class ReportedCluster {
    */
   expectEither(options: HeartbeatOptions, property: Property): void {
     const [info, known, before] = [heartbeatOf(options), this.regions, this.state];
-    if (this.report(info)) return;
+    if (this.report(info, true)) return;
     const lead = (): string =>
       `Expected that a refused heartbeat changes nothing:\n${indented(describeInfo(info))}\n${knew(known)}`;
     this.expectUnchanged(before, property, lead);

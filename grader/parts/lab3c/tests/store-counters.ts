@@ -2,7 +2,6 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 
-import { KNOWN_REGIONS, countedAmongMany } from './large-clusters';
 import { ReportedCluster } from './reported-cluster';
 
 const PROPERTY = 'store counters';
@@ -11,7 +10,6 @@ export const storeCounters = gradedTest('lab3c', 'store-counters', {
   title: "A store's counters stay correct when a heartbeat changes a region's peers, leader or size",
   points: 2,
   recordsName: true,
-  settings: [KNOWN_REGIONS],
   references: tidb('section 4.1.3'),
   docsAnchor: 'store-counters',
   cases: () => [
@@ -19,7 +17,6 @@ export const storeCounters = gradedTest('lab3c', 'store-counters', {
     testCase('A store that loses a peer no longer counts that region', lostPeers),
     testCase("After a split, the halves' sizes replace the size of the old region", splitSizes),
     testCase('Replaced regions are subtracted from all of their stores', replacedRegions),
-    testCase('A heartbeat adds to counters that are already large', countedAmongMany, { onlyWith: KNOWN_REGIONS }),
   ],
 });
 

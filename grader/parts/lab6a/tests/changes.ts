@@ -56,8 +56,8 @@ function changesTest(
   { goods, files }: OtherParts,
 ): SimulatedTest {
   return gradedTest('lab6a', name, {
-    // One seed is enough, because the test has no random choices.
-    seeds: 1,
+    // The test has no random choices. Its second seed has padding.
+    seeds: 2,
     recordsName: true,
     references: 'Shute et al., F1: A Distributed SQL Database That Scales (2013), section 3.3',
     ...definition,

@@ -1,4 +1,5 @@
 import { neighbouringTables } from '#grader/parts/scenarios/sql/neighbouring-tables';
+import { PaddedTable, type TableSizes, tableSizes } from '#grader/parts/scenarios/sql/padded-table';
 import { indented } from '#grader/parts/scenarios/describe';
 import { equalValues } from '#harness/checkers/difference';
 import { compareValues } from '#harness/checkers/compare';
@@ -19,23 +20,32 @@ import { isSameValue, printKey, printRow } from './print-values';
 import { type RowCode, conflictFields, loadRowCode, printConflict, storedRow } from './row-code';
 import { TableModel } from './table-model';
 
-/** Changes rows with the solution. After each change, it compares the keys with those that the rows must have. */
+/**
+ * Changes rows with the solution. After each change, it compares the keys with those that the rows must have. In a seed
+ * with padding, the solution gets the table with other columns and indexes.
+ */
 export class CheckedTable {
   readonly transaction: MemoryTransaction;
-  readonly model: TableModel;
+  /** The rows as the case knows them. */
+  readonly plainModel: TableModel;
+  readonly padded: PaddedTable;
+  private readonly model: TableModel;
   /** The keys of the table before the last change. */
   private before: readonly KeyValue[] = [];
 
   private constructor(
     private readonly code: RowCode,
     readonly table: Table,
+    private readonly sizes: TableSizes,
   ) {
     this.transaction = new MemoryTransaction(neighbouringTables(table));
-    this.model = new TableModel(table, code);
+    this.plainModel = new TableModel(table, code);
+    this.padded = new PaddedTable(table, sizes);
+    this.model = new TableModel(this.padded.table, code);
   }
 
-  static async start(context: ScenarioContext, table: Table): Promise<CheckedTable> {
-    return new CheckedTable(await loadRowCode(context), table);
+  static async start(context: ScenarioContext, table: Table, sizes = tableSizes(context)): Promise<CheckedTable> {
+    return new CheckedTable(await loadRowCode(context), table, sizes);
   }
 
   /**
@@ -43,7 +53,7 @@ export class CheckedTable {
    * state survives.
    */
   redefined(table: Table): CheckedTable {
-    return new CheckedTable(this.code, table);
+    return new CheckedTable(this.code, table, this.sizes);
   }
 
   row(...values: Value[]): StoredRow {
@@ -66,13 +76,15 @@ export class CheckedTable {
    * Applies a change with the solution and compares it with the model. It must either update the row and its index
    * entries, or report the conflicting row and write nothing.
    */
-  async change(change: RowChange): Promise<void> {
+  async change(plain: RowChange): Promise<void> {
+    const change = this.padded.change(plain);
     const conflicts = this.model.conflictsOf(change);
     const [expected] = conflicts;
     this.before = this.transaction.entries;
     this.transaction.forget();
-    const found = (await applyChange(this.code, this.transaction, this.table, copyOfChange(change))) ?? undefined;
-    const what = describeChange(change);
+    const found =
+      (await applyChange(this.code, this.transaction, this.padded.table, copyOfChange(change))) ?? undefined;
+    const what = describeChange(plain);
     const isLater = conflicts.slice(1).some((conflict) => equalValues(conflictFields(conflict), conflictFields(found)));
     const order = isLater
       ? ' Both rows are in the way. The first one must be returned, also if its read is answered last: ' +
@@ -91,6 +103,7 @@ export class CheckedTable {
     );
     if (expected !== undefined) return this.expectNothingWritten(`${what} returned ${printConflict(expected)}`);
     this.model.apply(change);
+    this.plainModel.apply(plain);
     this.expectKeys(what);
     this.expectNoNeedlessWrite(what);
   }
@@ -107,7 +120,7 @@ export class CheckedTable {
       'refused changes',
       () =>
         `${after}. Expected that nothing is written. Found writes:\n` +
-        `${indented(written.map((key) => describeKey(this.table, key)).join('\n'))}`,
+        `${firstLines(written.map((key) => describeKey(this.padded.table, key)))}`,
       () => ({ unsafe: this.hasChanged }),
     );
   }
@@ -124,21 +137,19 @@ export class CheckedTable {
       differences.length === 0,
       'rows and entries',
       () =>
-        `After ${what}, the keys are not those of the rows:\n${indented(differences.join('\n'))}\n` +
-        `${this.describeRows()}`,
+        `After ${what}, the keys are not those of the rows:\n${firstLines(differences)}\n` + `${this.describeRows()}`,
       () => ({ unsafe: foreign.length > 0 || this.model.isDamaged(entries), comparison: wrong[0]?.comparison }),
     );
   }
 
   private expectNoNeedlessWrite(what: string): void {
-    const valuesOf = (entries: readonly KeyValue[]): Map<string, string> =>
-      new Map(entries.map(({ key, value }) => [toHex(key), toHex(value)]));
-    const [old, now] = [valuesOf(this.before), valuesOf(this.transaction.entries)];
+    const old = new Map(this.before.map(({ key, value }) => [toHex(key), value]));
     const expected = this.model.expectedKeys();
-    const needless = this.transaction.written
-      .map(toHex)
-      // Only index entries count as needless writes. The row itself may be written again even if it is unchanged.
-      .find((key) => old.get(key) === now.get(key) && expected.get(key)?.value !== undefined);
+    // Only index entries count as needless writes. The row itself may be written again even if it is unchanged.
+    const needless = this.transaction.written.map(toHex).find((key) => {
+      const value = expected.get(key)?.value;
+      return value !== undefined && equalValues(old.get(key), value);
+    });
     check(
       needless === undefined,
       'rows and entries',
@@ -149,9 +160,16 @@ export class CheckedTable {
   }
 
   private describeRows(): string {
-    const rows = this.model.rows.map(({ row, handle }) => `${printRow(row)} with the handle ${printKey(handle)}`);
+    const rows = this.plainModel.rows.map(({ row, handle }) => `${printRow(row)} with the handle ${printKey(handle)}`);
     return `The rows of ${this.table.name} (table ${this.table.id}):\n${indented(rows.join('\n') || 'none')}`;
   }
+}
+
+const LINES_MAX = 8;
+
+function firstLines(lines: readonly string[]): string {
+  const more = lines.length > LINES_MAX ? [`… and ${lines.length - LINES_MAX} more`] : [];
+  return indented([...lines.slice(0, LINES_MAX), ...more].join('\n'));
 }
 
 /** Copies a change. The server decodes a row on every read, so a solution must not rely on object identity. */

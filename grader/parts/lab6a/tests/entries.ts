@@ -5,12 +5,13 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/parts/scenarios/draws';
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
+import { PaddedTable, type TableSizes, tableSizes } from '#grader/parts/scenarios/sql/padded-table';
 import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { compareBytes, concatBytes, equalBytes } from '#kit/bytes';
+import { EMPTY_BYTES, compareBytes, concatBytes, equalBytes } from '#kit/bytes';
 import type { StoredRow } from '#kit/sql/row-change';
 import type { Table } from '#kit/sql/table';
 import type { Value } from '#kit/sql/value';
@@ -45,18 +46,20 @@ export const indexEntries = gradedTest('lab6a', 'index-entries', {
     for (const row of rows)
       await context.part(async (part) => {
         const code = await loadRowCode(part);
-        for (const table of SIMILAR_TABLES) expectEntries(code, table, row);
+        for (const table of SIMILAR_TABLES) expectEntries(code, table, row, tableSizes(part));
       });
   },
 });
 
-function expectEntries(code: RowCode, table: Table, values: readonly Value[]): void {
+function expectEntries(code: RowCode, plain: Table, values: readonly Value[], sizes: TableSizes): void {
+  const padded = new PaddedTable(plain, sizes);
+  const { table } = padded;
   const model = new TableModel(table, code);
-  const stored = storedRow(code, table, ...values);
+  const stored = padded.row(storedRow(code, plain, ...values));
   for (const index of table.indexes) {
     const expected = model.expectedEntry(index, stored);
     const found = code.entryOf(table, index, stored);
-    const isUnique = index.isUnique && index.columns.every((id) => values[id] !== null);
+    const isUnique = index.isUnique && index.columns.every((id) => stored.row[id] !== null);
     const describe = ({ key, value }: typeof found): string =>
       `the key ${printKey(key)} with the value ${printKey(value)}`;
     check(
@@ -111,7 +114,7 @@ export const columnsInKeys = gradedTest('lab6a', 'columns-in-keys', {
     await context.part(async (part) => {
       const code = await loadCode(part);
       const notes = code.subject('rows');
-      for (let i = 0; i < 5; i++) expectConcatenation(rowCodeOf(code.fresh(), notes), draws);
+      for (let i = 0; i < 5; i++) expectConcatenation(rowCodeOf(code.fresh(), notes), draws, tableSizes(part));
     });
   },
 });
@@ -120,19 +123,31 @@ export const columnsInKeys = gradedTest('lab6a', 'columns-in-keys', {
  * Checks that a key is the concatenation of its encoded values. The server relies on this to build the bounds of a
  * range.
  */
-function expectConcatenation(code: RowCode, draws: Draws): void {
-  const { table, values } = drawTable(draws);
-  const row = Object.freeze(values.map((some) => draws.oneOf(some)));
-  const ids = Object.freeze(draws.some(table.order, draws.between(1, 3)));
+function expectConcatenation(code: RowCode, draws: Draws, sizes: TableSizes): void {
+  const { table: plain, values } = drawTable(draws);
+  const own = values.map((some) => draws.oneOf(some));
+  const index = {
+    id: 1,
+    name: 'drawn',
+    columns: draws.some(plain.order, draws.between(1, 3)),
+    isUnique: false,
+    state: 'public',
+  } as const;
+  const padded = new PaddedTable({ ...plain, indexes: [index] }, sizes);
+  const { table } = padded;
+  const { row } = padded.row({ row: own, handle: EMPTY_BYTES });
+  const ids = padded.index(index).columns;
   const types = ids.map((id) => table.columns[id]!.type);
   const expected = concatBytes(...ids.map((id, i) => code.encodeKeyValue(row[id]!, types[i]!)));
   const found = code.encodeColumns(table, ids, row);
+  const shown = index.columns.length;
+  const columns = ids.length > shown ? `${ids.length - shown} other columns before ` : '';
   check(
     equalBytes(found, expected),
     'order of keys',
     () =>
-      `encodeColumns was called for the row ${printRow(row)} and the column ids ${ids.join(', ') || 'none'}, ` +
-      `which have the types ${types.map(printType).join(', ') || 'none'}. ` +
+      `encodeColumns was called for the row ${printRow(row)} and ${columns}the column ids ${ids.slice(-shown).join(', ')}, ` +
+      `which have the types ${types.slice(-shown).map(printType).join(', ')}. ` +
       `Expected the results of encodeKeyValue, one after the other: ${printKey(expected)}. Found ${printKey(found)}.`,
     () => ({ unsafe: true, comparison: compareValues(printKey(expected), printKey(found)) }),
   );

@@ -1,4 +1,5 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { listPadding } from '#grader/parts/scenarios/list-padding';
 
 import { deletes, inserts, updates } from './changes';
 import { concurrentDuplicates, crashes } from './concurrent-tables';
@@ -9,15 +10,15 @@ import { storedRows } from './stored-rows';
 
 export const tests: readonly GradedTest[] = [
   numbersInKeys,
-  textsInKeys,
+  listPadding(textsInKeys),
   datesInKeys,
-  columnsInKeys,
+  listPadding(columnsInKeys),
   storedRows,
-  indexEntries,
-  inserts,
-  deletes,
-  updates,
-  failedReads,
+  listPadding(indexEntries),
+  listPadding(inserts),
+  listPadding(deletes),
+  listPadding(updates),
+  listPadding(failedReads),
   randomChanges,
   concurrentDuplicates,
   crashes,

@@ -3,9 +3,10 @@ import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { padding } from '#harness/scenario/padding';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { compareBytes, concatBytes, equalBytes } from '#kit/bytes';
-import type { ColumnType } from '#kit/sql/column-type';
+import { type ColumnType, kindOf } from '#kit/sql/column-type';
 import type { Value } from '#kit/sql/value';
 import { returns } from '#harness/trace/facts';
 import { alwaysUnsafe } from '#harness/verdict/cause';
@@ -30,16 +31,21 @@ const AFTER_GREATER = Uint8Array.of(0);
 const BEFORE = Uint8Array.of(0x74, 0, 0xff);
 const RESTS = [Uint8Array.of(7, 0, 255), new Uint8Array(0), Uint8Array.of(255, 0), Uint8Array.of(0, 0, 1)];
 
+/** A text of an index has at most 768 characters, so a prefix of this length leaves room for the values of a case. */
+const PREFIX_MAX = 700;
+
 /** Encodes values with the solution, and checks the keys. */
 export class KeyChecks {
   private constructor(
     private readonly codec: KeyCodec,
     private readonly notes: SubjectNotes,
+    private readonly prefixLength: number,
   ) {}
 
   static async start(context: ScenarioContext): Promise<KeyChecks> {
     const code = await loadCode(context);
-    return new KeyChecks(withCheckedResults({ ...code.load('#labs/lab6a/key-codec') }), code.subject('keys'));
+    const codec = withCheckedResults({ ...code.load('#labs/lab6a/key-codec') });
+    return new KeyChecks(codec, code.subject('keys'), padding(context, 'characters before each value', PREFIX_MAX));
   }
 
   encode(value: Value, type: ColumnType): Uint8Array {
@@ -49,8 +55,25 @@ export class KeyChecks {
     return key;
   }
 
-  /** @param values in the order of SQL; no two are equal */
+  /**
+   * In a seed with padding, short texts and binary values are checked again after a common prefix.
+   * @param values in the order of SQL; no two are equal
+   */
   expectAscending(type: ColumnType, values: readonly Value[]): void {
+    this.expectKeys(type, values);
+    const [kind, count] = [kindOf(type), this.prefixLength];
+    if (count === 0 || (kind !== 'text' && kind !== 'binary')) return;
+    const longer = values
+      .filter((value): value is string | Uint8Array => value !== null && (value as string).length <= 768 - PREFIX_MAX)
+      .map((value) =>
+        typeof value === 'string'
+          ? 'é'.repeat(count) + value
+          : concatBytes(new Uint8Array(2 * count).fill(0xe9), value),
+      );
+    this.expectKeys(kind === 'text' ? { name: 'varchar', length: 768 } : { name: 'varbinary', length: 3_072 }, longer);
+  }
+
+  private expectKeys(type: ColumnType, values: readonly Value[]): void {
     const keys = values.map((value) => this.encode(value, type));
     for (let i = 1; i < keys.length; i++) {
       check(

@@ -6,7 +6,7 @@ import { Unavailable } from '#kit/unavailable';
 
 /**
  * Each read is answered this many microtask steps earlier than the previous read, so concurrent reads finish in reverse
- * order.
+ * order. With many reads, this holds for each group of ten.
  */
 const STEPS_BETWEEN_ANSWERS = 4;
 const FIRST_ANSWER_STEPS = 40;
@@ -14,6 +14,8 @@ const FIRST_ANSWER_STEPS = 40;
 /** An in-memory transaction on a few keys, without concurrent writers. */
 export class MemoryTransaction implements SqlTransaction {
   private readonly data = new Map<string, KeyValue>();
+  /** The result of `entries`, until the next write. */
+  private sorted: readonly KeyValue[] | undefined;
   /** The keys of all writes since `forget`, in their order. */
   readonly written: Uint8Array[] = [];
   /** The error of the read that fails. */
@@ -26,7 +28,7 @@ export class MemoryTransaction implements SqlTransaction {
 
   /** All entries that were written, in ascending order of keys. */
   get entries(): readonly KeyValue[] {
-    return [...this.data.values()].sort((left, right) => compareBytes(left.key, right.key));
+    return (this.sorted ??= [...this.data.values()].sort((left, right) => compareBytes(left.key, right.key)));
   }
 
   /** The number of reads since the last call of `forget`. */
@@ -49,8 +51,8 @@ export class MemoryTransaction implements SqlTransaction {
 
   /** Delays a read, as a real store would. Concurrent reads are answered in reverse order. */
   private async answered(): Promise<void> {
-    const steps = FIRST_ANSWER_STEPS - STEPS_BETWEEN_ANSWERS * this.reads++;
-    for (let step = 0; step < Math.max(1, steps); step++) await Promise.resolve();
+    const steps = FIRST_ANSWER_STEPS - ((STEPS_BETWEEN_ANSWERS * this.reads++) % FIRST_ANSWER_STEPS);
+    for (let step = 0; step < steps; step++) await Promise.resolve();
     if (--this.readsLeft === 0) throw this.failure;
   }
 
@@ -69,11 +71,13 @@ export class MemoryTransaction implements SqlTransaction {
 
   put(key: Uint8Array, value: Uint8Array): void {
     this.written.push(copyBytes(key));
+    this.sorted = undefined;
     this.data.set(toHex(key), { key: copyBytes(key), value: copyBytes(value) });
   }
 
   delete(key: Uint8Array): void {
     this.written.push(copyBytes(key));
+    this.sorted = undefined;
     this.data.delete(toHex(key));
   }
 

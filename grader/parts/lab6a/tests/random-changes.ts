@@ -4,9 +4,10 @@
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/parts/scenarios/draws';
+import { NO_PADDING } from '#grader/parts/scenarios/sql/padded-table';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { paddingUpTo } from '#harness/scenario/padding';
+import { MANY, padding, paddingUpTo } from '#harness/scenario/padding';
 import { purpose } from '#harness/simulation/choices/choices';
 import { encodeUint64 } from '#kit/codec/uint64';
 import { Decimal } from '#kit/sql/decimal';
@@ -17,18 +18,12 @@ import type { Value } from '#kit/sql/value';
 import { CheckedTable, describeChange } from './checked-table';
 import { type TableWithValues, drawTable } from './drawn-table';
 import { sampleTable } from './sample-table';
-import {
-  INDEXES_MAX,
-  changeAmongColumns,
-  changeAmongIndexes,
-  changeLargeRows,
-  changeSimilarTables,
-} from './several-tables';
+import { changeAmongColumns, changeAmongIndexes, changeLargeRows, changeSimilarTables } from './several-tables';
 
 const CHANGES = purpose('sql: random changes');
 const FAILURES = purpose('sql: reads that fail');
 const REFERENCES = 'Shute et al., F1: A Distributed SQL Database That Scales (2013), section 3.3';
-const PADDING = paddingUpTo(INDEXES_MAX);
+const PADDING = paddingUpTo(MANY);
 const CHANGES_PER_TABLE = 40;
 const CHANGES_PER_DRAWN_TABLE = 25;
 
@@ -79,7 +74,7 @@ class RandomChanges {
   ) {}
 
   next(): RowChange {
-    const { rows } = this.checked.model;
+    const { rows } = this.checked.plainModel;
     if (rows.length === 0 || this.draws.oneIn(3)) return { next: this.row() };
     const old = this.draws.oneOf(rows);
     return this.draws.oneIn(3) ? { old } : { old, next: this.changed(old) };
@@ -122,9 +117,16 @@ export const randomChanges = gradedTest('lab6a', 'random-changes', {
     if (new Draws(context, CHANGES, 2).oneIn(12))
       for (const part of [changeSimilarTables, changeLargeRows]) await context.part(part);
     if (context.setting(PADDING) > 0)
-      for (const part of [changeAmongIndexes, changeAmongColumns]) await context.part(part);
+      for (const part of [changeAmongIndexes, changeAmongColumns, changeForLong]) await context.part(part);
   },
 });
+
+/** One transaction makes many changes, so each kind of change also occurs after many earlier calls. */
+async function changeForLong(context: ScenarioContext): Promise<void> {
+  const checked = await CheckedTable.start(context, TABLES[0]!, NO_PADDING);
+  const changes = new RandomChanges(new Draws(context, CHANGES, 3), checked);
+  for (let left = 2 * padding(context, 'pairs of changes'); left > 0; left--) await checked.change(changes.next());
+}
 
 /** Tests several successive definitions of the same table. */
 async function changeDrawnTables(context: ScenarioContext): Promise<void> {
@@ -161,11 +163,13 @@ async function failSome(context: ScenarioContext, draws: Draws, { table, values 
   const checked = await CheckedTable.start(context, table);
   const changes = new RandomChanges(draws, checked, values);
   const { transaction } = checked;
-  for (const _ of draws.steps('changes', CHANGES_PER_TABLE)) {
+  for (const step of draws.steps('changes', CHANGES_PER_TABLE)) {
     const change = changes.next();
-    transaction.failAt(draws.below(5));
+    // The reads of the other indexes come first. In every second step, one of the reads after them fails.
+    const read = draws.below(5);
+    transaction.failAt(read > 0 && step % 2 === 0 ? read + checked.padded.uniqueOthers : read);
     transaction.forget();
-    const isRefused = checked.model.conflictsOf(change).length > 0;
+    const isRefused = checked.plainModel.conflictsOf(change).length > 0;
     const error = await checked.change(change).then(
       () => undefined,
       (thrown: unknown) => thrown as Error,

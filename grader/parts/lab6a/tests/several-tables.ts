@@ -3,11 +3,10 @@
  * instance of the solution changes several tables that have equal names, versions, index ids and rows. Then it changes
  * a table with the largest values.
  */
-import { padding } from '#harness/scenario/padding';
+import { NO_PADDING, tableSizes } from '#grader/parts/scenarios/sql/padded-table';
 import { frozen } from '#harness/simulation/own-data';
 import type { ScenarioContext } from '#harness/scenario/context';
-import type { Column, Index, Table } from '#kit/sql/table';
-import type { Value } from '#kit/sql/value';
+import type { Table } from '#kit/sql/table';
 
 import { CheckedTable } from './checked-table';
 import { PEOPLE, sampleTable } from './sample-table';
@@ -39,56 +38,34 @@ export async function changeSimilarTables(context: ScenarioContext): Promise<voi
   await Promise.all(SIMILAR_TABLES.map((table) => changePeople(first.redefined(table))));
 }
 
-/**
- * The checks take time for each index and each indexed column, so these numbers are below the server's limits. They are
- * far above those of MySQL: 64 indexes with 16 columns each.
- */
-export const INDEXES_MAX = 550;
+/** The usual padding is smaller, because the checks take time for each index and each indexed column. */
+const INDEXES_MAX = 550;
 const INDEXED_COLUMNS_MAX = 300;
 
-/** Changes `people` with other indexes before its own, so the conflicts are in the last indexes. */
 export async function changeAmongIndexes(context: ScenarioContext): Promise<void> {
-  const others = Array.from({ length: padding(context, 'other indexes', INDEXES_MAX) }, (_, i): Index => {
-    // A unique index that includes the primary key has no conflict of its own.
-    const isUnique = i % 4 !== 0;
-    return { id: 100 + i, name: `other_${i}`, columns: isUnique ? [0, 3] : [1], isUnique, state: 'public' };
-  });
-  const table = frozen({ ...PEOPLE, indexes: [...others, ...PEOPLE.indexes], nextIndexId: 100 + others.length });
-  await changePeople(await CheckedTable.start(context, table));
+  const sizes = tableSizes(context, { ...NO_PADDING, indexes: INDEXES_MAX });
+  await changePeople(await CheckedTable.start(context, PEOPLE, sizes));
 }
 
-/** Changes `people` with other columns before its own. They are in each index too, and all rows have 0 in them. */
 export async function changeAmongColumns(context: ScenarioContext): Promise<void> {
-  const count = padding(context, 'other columns', INDEXED_COLUMNS_MAX);
-  const ids = Array.from({ length: count }, (_, id) => id);
-  const others = ids.map((id): Column => ({ ...PEOPLE.columns[3]!, name: `other_${id}`, type: { name: 'tinyint' } }));
-  const behindOthers = (own: readonly number[]): number[] => [...ids, ...own.map((id) => count + id)];
-  const table = frozen({
-    ...PEOPLE,
-    columns: [...others, ...PEOPLE.columns],
-    order: behindOthers(PEOPLE.order),
-    primaryKey: [count],
-    indexes: PEOPLE.indexes.map((index) => ({ ...index, columns: behindOthers(index.columns) })),
-  });
-  const people = await CheckedTable.start(context, table);
-  const zeros = ids.map(() => 0n);
-  await changePeople(people, zeros);
-  for (const id of [4n, 5n]) await people.insert(people.row(...zeros, id, null, 'Oslo', null));
+  const sizes = tableSizes(context, { ...NO_PADDING, indexedColumns: INDEXED_COLUMNS_MAX });
+  const people = await CheckedTable.start(context, PEOPLE, sizes);
+  await changePeople(people);
+  for (const id of [4n, 5n]) await people.insert(people.row(id, null, 'Oslo', null));
 }
 
-/** @param first the values of the columns before those of `PEOPLE` */
-async function changePeople(people: CheckedTable, first: readonly Value[] = []): Promise<void> {
-  const ann = people.row(...first, 1n, 'ann@x.org', 'Oslo', 150n);
-  const moved = people.row(...first, 9n, 'ann@x.org', 'Rome', 118n);
+async function changePeople(people: CheckedTable): Promise<void> {
+  const ann = people.row(1n, 'ann@x.org', 'Oslo', 150n);
+  const moved = people.row(9n, 'ann@x.org', 'Rome', 118n);
   await people.insert(ann);
   await people.update(ann, moved);
-  await people.insert(people.row(...first, 2n, 'ann@x.org', 'Oslo', 150n));
-  await people.insert(people.row(...first, 3n, 'bob@x.org', 'Rome', 119n));
+  await people.insert(people.row(2n, 'ann@x.org', 'Oslo', 150n));
+  await people.insert(people.row(3n, 'bob@x.org', 'Rome', 119n));
   await people.delete(moved);
   // This row differs from Bob's only in the last column of the last index. The update makes them equal there.
-  const eve = people.row(...first, 6n, 'eve@x.org', 'Rome', 120n);
+  const eve = people.row(6n, 'eve@x.org', 'Rome', 120n);
   await people.insert(eve);
-  await people.update(eve, people.row(...first, 6n, 'eve@x.org', 'Rome', 119n));
+  await people.update(eve, people.row(6n, 'eve@x.org', 'Rome', 119n));
 }
 
 const FILES = sampleTable({
@@ -104,7 +81,7 @@ const FILES = sampleTable({
 
 /** Changes rows with large values. Their keys have the maximum length, and differ only in the last byte. */
 export async function changeLargeRows(context: ScenarioContext): Promise<void> {
-  const files = await CheckedTable.start(context, FILES);
+  const files = await CheckedTable.start(context, FILES, NO_PADDING);
   const key = (last: number): Uint8Array => new Uint8Array(INDEX_BYTES_MAX).fill(0x61).fill(last, -1);
   const old = files.row(key(1), key(1), 'x'.repeat(LARGE_BYTES), null);
   const next = files.row(key(2), key(2), null, new Uint8Array(LARGE_BYTES).fill(0xfe));

@@ -13,6 +13,8 @@ import type { RowCode } from './row-code';
 /** A brute-force model of a table: only its rows, without indexes. */
 export class TableModel {
   private readonly rowsByHandle = new Map<string, StoredRow>();
+  /** The result of `expectedKeys` for each row, because a table can have many indexes. */
+  private readonly keysOfRows = new WeakMap<StoredRow, readonly (readonly [string, ExpectedKey])[]>();
 
   constructor(
     readonly table: Table,
@@ -42,11 +44,21 @@ export class TableModel {
 
   /** The keys that the store must contain, each with a description. */
   expectedKeys(): ReadonlyMap<string, ExpectedKey> {
-    const all = this.rows.flatMap((stored) => [
-      { key: rowKey(this.table, stored.handle), value: undefined, what: `the row ${printRow(stored.row)}`, stored },
-      ...this.table.indexes.map((index) => this.expectedEntry(index, stored)),
-    ]);
-    return new Map(all.map((expected) => [toHex(expected.key), expected]));
+    return new Map(this.rows.flatMap((stored) => this.keysOf(stored)));
+  }
+
+  private keysOf(stored: StoredRow): readonly (readonly [string, ExpectedKey])[] {
+    if (!this.keysOfRows.has(stored)) {
+      const all = [
+        { key: rowKey(this.table, stored.handle), value: undefined, what: `the row ${printRow(stored.row)}`, stored },
+        ...this.table.indexes.map((index) => this.expectedEntry(index, stored)),
+      ];
+      this.keysOfRows.set(
+        stored,
+        all.map((expected) => [toHex(expected.key), expected]),
+      );
+    }
+    return this.keysOfRows.get(stored)!;
   }
 
   expectedEntry(index: Index, stored: StoredRow): ExpectedKey & KeyValue {

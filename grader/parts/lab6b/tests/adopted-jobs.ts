@@ -1,12 +1,15 @@
 import { printPlain } from '#harness/checkers/compare';
 import { frozen } from '#harness/simulation/own-data';
 import { check, checkSame } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { type NodeCode, loadPerSubject } from '#harness/scenario/node-code';
 import type { Modules } from '#harness/simulation/modules';
 import { numbersTable, valueIndex } from '#harness/scenario/sql/numbers-table';
 import { type Schema, type SchemaJob, findJob, replaceJob } from '#kit/sql/schema';
 import type { SchemaHost } from '#kit/sql/schema-host';
 import { Unavailable } from '#kit/unavailable';
+
+import { SchemaPadding } from './padded-schema';
 
 /** The id of the dead node. It is a prefix of the other nodes' ids, to expose a comparison by prefix. */
 const DEAD = 'node 1';
@@ -43,6 +46,11 @@ const OBSTACLES: readonly (readonly [what: string, edit: (job: SchemaJob) => Edi
   ],
 ];
 
+interface Setup {
+  readonly code: NodeCode;
+  readonly padding: SchemaPadding;
+}
+
 /** An in-memory schema, and nodes that try to adopt its jobs. */
 class Adoption {
   /** A concurrent change that happens between the two calls of `edit`. */
@@ -54,26 +62,34 @@ class Adoption {
   private readonly solution: Modules['#labs/lab6b/index-jobs'];
 
   constructor(
-    code: NodeCode,
+    private readonly setup: Setup,
     public schema = SCHEMA,
   ) {
-    this.solution = loadPerSubject(code, '#labs/lab6b/index-jobs');
+    this.solution = loadPerSubject(setup.code, '#labs/lab6b/index-jobs');
   }
 
   adopt(id: string, job: SchemaJob): Promise<SchemaJob | undefined> {
+    const { padding } = this.setup;
     const host: Partial<SchemaHost> = this.hosts.get(id) ?? {
       id,
-      readSchema: async () => this.schema,
+      readSchema: async () => padding.add(this.schema),
       liveNodes: async () => {
         const hasStarted = this.schema.jobs.some(({ owner }) => owner === NEWCOMER);
-        return [FIRST, SECOND, THIRD, ...(hasStarted ? [NEWCOMER] : []), ...(this.isOwnerBack ? [DEAD] : [])];
+        return [
+          ...padding.nodes,
+          FIRST,
+          SECOND,
+          THIRD,
+          ...(hasStarted ? [NEWCOMER] : []),
+          ...(this.isOwnerBack ? [DEAD] : []),
+        ];
       },
       // The first attempt conflicts with another change.
       changeSchema: async (edit) => {
-        edit(frozen(this.schema));
+        edit(padding.add(frozen(this.schema)));
         await Promise.resolve();
         this.schema = this.meanwhile(this.schema);
-        this.schema = edit(frozen(this.schema));
+        this.schema = padding.edit(frozen(this.schema), edit);
       },
     };
     this.hosts.set(id, host);
@@ -108,19 +124,20 @@ function printJob(job: SchemaJob | undefined): string {
 }
 
 /** Checks that exactly one of two nodes adopts each kind of job, and that none does after a conflicting change. */
-export async function checkAdoption(code: NodeCode): Promise<void> {
+export async function checkAdoption(context: ScenarioContext, code: NodeCode): Promise<void> {
+  const setup = { code, padding: new SchemaPadding(context, DEAD) };
   for (const job of JOBS) {
-    await takenOnce(code, job);
-    await notTaken(code, job);
-    await notStored(code, job);
+    await takenOnce(setup, job);
+    await notTaken(setup, job);
+    await notStored(setup, job);
   }
-  await allTaken(code);
-  await ownerComesAndGoes(code);
+  await allTaken(setup);
+  await ownerComesAndGoes(setup);
 }
 
 /** One node tries to take each job in turn, while the owner's lease expires and is renewed again and again. */
-async function ownerComesAndGoes(code: NodeCode): Promise<void> {
-  const adoption = new Adoption(code);
+async function ownerComesAndGoes(setup: Setup): Promise<void> {
+  const adoption = new Adoption(setup);
   let expected = SCHEMA;
   for (const job of JOBS) {
     adoption.isOwnerBack = !adoption.isOwnerBack;
@@ -134,15 +151,15 @@ async function ownerComesAndGoes(code: NodeCode): Promise<void> {
   }
 }
 
-async function allTaken(code: NodeCode): Promise<void> {
-  const adoption = new Adoption(code);
+async function allTaken(setup: Setup): Promise<void> {
+  const adoption = new Adoption(setup);
   for (const job of JOBS) await adoption.adopt(FIRST, job);
   const jobs = JOBS.map((job) => ({ ...job, owner: FIRST }));
   adoption.expectSchema({ ...SCHEMA, jobs }, `${FIRST} takes all jobs of a dead node, one after the other.`);
 }
 
-async function takenOnce(code: NodeCode, job: SchemaJob): Promise<void> {
-  const adoption = new Adoption(code);
+async function takenOnce(setup: Setup, job: SchemaJob): Promise<void> {
+  const adoption = new Adoption(setup);
   const withDatabase: Edit = (schema) => ({ ...schema, databases: ['test', 'other'] });
   adoption.meanwhile = withDatabase;
   const taken = (await Promise.all([FIRST, SECOND].map((id) => adoption.adopt(id, job)))).filter(
@@ -163,7 +180,7 @@ async function takenOnce(code: NodeCode, job: SchemaJob): Promise<void> {
   adoption.expectSchema(withDatabase(replaceJob(SCHEMA, job, stored)), what);
 }
 
-async function notTaken(code: NodeCode, job: SchemaJob): Promise<void> {
+async function notTaken(setup: Setup, job: SchemaJob): Promise<void> {
   const expectRefusal = async (adoption: Adoption, given: SchemaJob, expected: Schema, why: string): Promise<void> => {
     const found = await adoption.adopt(FIRST, given);
     const what = `${FIRST} tries to take the job ${printJob(given)}. ${why}`;
@@ -172,18 +189,18 @@ async function notTaken(code: NodeCode, job: SchemaJob): Promise<void> {
   };
   const ofLiving = { ...job, owner: THIRD };
   const owned = replaceJob(SCHEMA, job, ofLiving);
-  await expectRefusal(new Adoption(code, owned), ofLiving, owned, 'Its owner is alive.');
+  await expectRefusal(new Adoption(setup, owned), ofLiving, owned, 'Its owner is alive.');
   for (const [what, edit] of OBSTACLES) {
     const changed = edit(job)(SCHEMA);
-    await expectRefusal(new Adoption(code, changed), job, changed, `Just before the call, ${what}.`);
-    const adoption = new Adoption(code);
+    await expectRefusal(new Adoption(setup, changed), job, changed, `Just before the call, ${what}.`);
+    const adoption = new Adoption(setup);
     adoption.meanwhile = edit(job);
     await expectRefusal(adoption, job, changed, `Between two calls of edit, ${what}.`);
   }
 }
 
-async function notStored(code: NodeCode, job: SchemaJob): Promise<void> {
-  const adoption = new Adoption(code);
+async function notStored(setup: Setup, job: SchemaJob): Promise<void> {
+  const adoption = new Adoption(setup);
   const failure = new Unavailable('the cluster does not answer');
   adoption.meanwhile = () => {
     adoption.meanwhile = (schema) => schema;

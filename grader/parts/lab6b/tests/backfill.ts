@@ -1,7 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { awkwardKeys } from '#grader/parts/scenarios/awkward-data';
 import { Draws } from '#grader/parts/scenarios/draws';
-import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { f1 } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { PADDING, padding } from '#harness/scenario/padding';
@@ -9,6 +8,7 @@ import { handleOfId } from '#harness/scenario/sql/numbers-table';
 import { purpose } from '#harness/simulation/choices/choices';
 import { concatBytes } from '#kit/bytes';
 import { encodeBytes } from '#kit/codec/memcomparable';
+import { SqlError } from '#kit/sql/errors';
 
 import { BackfilledTable } from './backfilled-table';
 
@@ -40,19 +40,20 @@ function awkwardHandles(): (id: number) => Uint8Array {
 export const backfilledRows = gradedTest('lab6b', 'backfilled-rows', {
   title: 'A backfill writes the entries of all rows, in transactions of at most 256 rows',
   points: 6,
-  seeds: 1,
+  seeds: 2,
+  settings: [PADDING],
   recordsName: true,
   references: f1('section 3'),
   docsAnchor: 'backfill',
   async run(context) {
     for (const size of SIZES)
       await context.part(async () => {
-        const table = new BackfilledTable(await loadCode(context));
+        const table = await BackfilledTable.start(context);
         table.insertOld(range(size));
         await table.backfill();
       });
     await context.part(async () => {
-      const table = new BackfilledTable(await loadCode(context), awkwardHandles());
+      const table = await BackfilledTable.start(context, awkwardHandles());
       table.insertOld(range(300));
       await table.backfill();
     });
@@ -80,16 +81,13 @@ export const rowsThatChange = gradedTest('lab6b', 'rows-that-change', {
       deletedBatch,
       lateConflict,
     ])
-      await context.part(async () => change(new BackfilledTable(await loadCode(context)), context));
+      await context.part(async () => change(await BackfilledTable.start(context), context));
     for (const [i, size] of [3, 40, 300, 1_200].entries())
       await context.part(async () =>
-        drawnWrites(
-          new BackfilledTable(await loadCode(context), awkwardHandles()),
-          size,
-          new Draws(context, WRITES, i),
-        ),
+        drawnWrites(await BackfilledTable.start(context, awkwardHandles()), size, new Draws(context, WRITES, i)),
       );
-    await context.part(async () => wideRows(new BackfilledTable(await loadCode(context)), context));
+    await context.part(async () => wideRows(await BackfilledTable.start(context), context));
+    await context.part(async () => lateError(await BackfilledTable.start(context)));
   },
 });
 
@@ -121,8 +119,8 @@ async function inserted(table: BackfilledTable): Promise<void> {
 }
 
 /** Two rows are so busy that each conflicts with every batch that contains it, unless the batch has only this row. */
-async function busy(table: BackfilledTable, context: ScenarioContext): Promise<void> {
-  const size = 600 + padding(context, 'other rows');
+async function busy(table: BackfilledTable): Promise<void> {
+  const size = 600;
   table.insertOld(range(size));
   table.meanwhile = (ids) => {
     for (const id of [300, size - 2]) if (ids.includes(id) && ids.length > 1) table.write(id, 99);
@@ -204,6 +202,19 @@ async function lateConflict(table: BackfilledTable): Promise<void> {
     for (const more of range(900)) table.write(id + 1 + more, 99);
   };
   await table.backfill();
+}
+
+/** The commit of the last row finds a duplicate in a unique index. The backfill must not hide this error. */
+async function lateError(table: BackfilledTable): Promise<void> {
+  const duplicate = new SqlError(1062, '23000', 'two rows have the same values');
+  table.insertOld(range(300));
+  table.meanwhile = (ids) => {
+    if (ids.includes(299)) throw duplicate;
+  };
+  // Without the error, `backfill` fails because the last row has no entry.
+  await table.backfill().catch((error: unknown) => {
+    if (!(error instanceof SqlError)) throw error;
+  });
 }
 
 /** Other transactions write during batches and between them, also the row at which the backfill continues. */

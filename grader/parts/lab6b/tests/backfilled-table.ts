@@ -1,6 +1,8 @@
 import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
-import type { ScriptedCode } from '#grader/parts/scenarios/raft/scripted-node';
+import { type ScriptedCode, loadCode } from '#grader/parts/scenarios/raft/scripted-node';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { PADDING_MAX, padding } from '#harness/scenario/padding';
 import { frozen } from '#harness/simulation/own-data';
 import { neighbouringTables } from '#grader/parts/scenarios/sql/neighbouring-tables';
 import {
@@ -13,7 +15,7 @@ import {
 } from '#harness/scenario/sql/numbers-table';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { compareBytes, concatBytes, toHex } from '#kit/bytes';
+import { EMPTY_BYTES, compareBytes, concatBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { quantity } from '#kit/quantity';
 import { indexPrefix, rowKey, rowPrefix } from '#kit/sql/keys';
@@ -42,15 +44,22 @@ const SCHEMA: Schema = frozen({
 
 const ROWS = rangeOfPrefix(rowPrefix(TABLE));
 
+/** The other rows come in full batches, so the batches of the reference begin at the same rows as without them. */
+const BLOCK_ROWS = 256;
+
 /** After this many batches without a commit, the backfill counts as stuck. */
 const FAILED_MAX = 100;
 
 /** After this many committed batches without a new row, the backfill counts as stuck. */
 const REPEATED_MAX = 100;
 
+/** All runs share the keys of the other rows. A solution gets only copies of them. */
+const otherKeys: Uint8Array[] = [];
+
 /**
  * A table in memory whose index is backfilled. The test decides what other transactions write meanwhile. They maintain
- * the index. The store also has other tables, and other indexes of this table.
+ * the index. The store also has other tables, and other indexes of this table. In a seed with padding, other rows come
+ * before those of the case. Nobody writes them, and the callbacks are not told of them.
  */
 export class BackfilledTable {
   private readonly rows = new Map<number, NumberRow>();
@@ -75,12 +84,35 @@ export class BackfilledTable {
   imageBytes: (id: number) => number = () => 0;
   private lastRead: readonly KeyValue[] = [];
 
-  /** @param handleOf the handle of the row with an id */
-  constructor(
+  private readonly otherRows: readonly KeyValue[];
+  /** The positions of the other rows that have an entry. */
+  private readonly otherEntries = new Set<number>();
+
+  private constructor(
     private readonly code: ScriptedCode,
-    private readonly handleOf = handleOfId,
+    private readonly handleOf: (id: number) => Uint8Array,
+    otherCount: number,
   ) {
     this.notes = code.subject('backfill');
+    const value =
+      otherCount === 0
+        ? EMPTY_BYTES
+        : code.load('#labs/lab6a/row-codec').encodeRow(storedRow({ id: 0, v: 0, written: 0 }).row);
+    while (otherKeys.length < otherCount) otherKeys.push(rowKey(TABLE, handleOfId(otherKeys.length)));
+    this.otherRows = otherKeys.slice(0, otherCount).map((key) => ({ key, value }));
+  }
+
+  /** @param handleOf the handle of the row with an id */
+  static async start(context: ScenarioContext, handleOf = handleOfId): Promise<BackfilledTable> {
+    const count = BLOCK_ROWS * padding(context, 'blocks of 256 earlier rows', Math.floor(PADDING_MAX / BLOCK_ROWS));
+    const behindOthers = (id: number): Uint8Array => concatBytes(Uint8Array.of(0xff), handleOf(id));
+    return new BackfilledTable(await loadCode(context), count === 0 ? handleOf : behindOthers, count);
+  }
+
+  /** The position of an other row, which is its handle; `undefined` for a row of the case. */
+  private otherPosition({ key }: KeyValue): number | undefined {
+    const first = key[ROWS.start!.length]!;
+    return this.otherRows.length === 0 || first === 0xff ? undefined : (first << 8) | key.at(-1)!;
   }
 
   /** Inserts rows that predate the index, and so have no index entries. */
@@ -144,6 +176,10 @@ export class BackfilledTable {
         () => ({ unsafe: true, comparison: compareValues(`an entry with v = ${v}`, shown, `row ${id}`) }),
       );
     }
+    const [count, filled] = [this.otherRows.length, this.otherEntries.size];
+    const message = (): string =>
+      `The table begins with ${count} other rows. Expected an entry of each, found ${filled}.`;
+    check(filled === count, 'backfill', message, alwaysUnsafe);
     const orphan = [...this.entries.keys()].find((id) => !this.rows.has(id));
     check(
       orphan === undefined,
@@ -155,9 +191,10 @@ export class BackfilledTable {
 
   private begin(): BackfillBatch {
     const last = this.lastRead.findLast(({ key }) => contains(ROWS, key));
-    if (last !== undefined) this.betweenBatches(this.decode(last).id);
+    if (last !== undefined && this.otherPosition(last) === undefined) this.betweenBatches(this.decode(last).id);
     const [beganAt, snapshot] = [this.writes, (this.snapshot ??= this.storedKeys())];
     const added: NumberRow[] = [];
+    const others: number[] = [];
     let isOver = false;
     const checkOpen = (call: string): void =>
       check(
@@ -186,13 +223,17 @@ export class BackfilledTable {
         );
         await Promise.resolve();
         checkOpen('addEntries');
-        added.push(...rows.map((entry) => this.decode(entry)));
+        for (const entry of rows) {
+          const position = this.otherPosition(entry);
+          if (position === undefined) added.push(this.decode(entry));
+          else others.push(position);
+        }
       },
       commit: async () => {
         checkOpen('commit');
         isOver = true;
         this.openBatches--;
-        return this.commit(added, beganAt);
+        return this.commit(added, others, beganAt);
       },
     };
   }
@@ -204,9 +245,11 @@ export class BackfilledTable {
   private storedKeys(): readonly KeyValue[] {
     const handle = this.handleOf(0);
     const otherEntry = { key: concatBytes(indexPrefix(TABLE, { id: 1 }), handle), value: handle };
-    return [...this.encodedRows(), otherEntry, ...neighbouringTables(TABLE)].sort((left, right) =>
+    const sorted = [...this.encodedRows(), otherEntry, ...neighbouringTables(TABLE)].sort((left, right) =>
       compareBytes(left.key, right.key),
     );
+    const first = countBefore(sorted, ROWS.start!);
+    return sorted.slice(0, first).concat(this.otherRows, sorted.slice(first));
   }
 
   private encodedRows(): readonly KeyValue[] {
@@ -221,14 +264,22 @@ export class BackfilledTable {
     });
   }
 
-  private commit(added: readonly NumberRow[], beganAt: number): boolean {
+  private commit(added: readonly NumberRow[], others: readonly number[], beganAt: number): boolean {
     const { BATCH_ROWS_MAX } = this.code.load('#labs/lab6b/backfill-index');
+    const count = added.length + others.length;
     check(
-      added.length <= BATCH_ROWS_MAX,
+      count <= BATCH_ROWS_MAX,
       'backfill',
-      () => `A batch writes the entries of ${quantity(added.length, 'row')}. Expected at most ${BATCH_ROWS_MAX}.`,
+      () => `A batch writes the entries of ${quantity(count, 'row')}. Expected at most ${BATCH_ROWS_MAX}.`,
     );
     const ids = added.map(({ id }) => id);
+    const known = this.otherEntries.size;
+    const fillOthers = (): void => others.forEach((position) => this.otherEntries.add(position));
+    if (ids.length === 0 && others.length > 0) {
+      fillOthers();
+      if (this.otherEntries.size === known) this.checkProgress(ids);
+      return true;
+    }
     this.meanwhile(ids);
     const isCommitted = ids.every((id) => (this.writtenAt.get(id) ?? 0) <= beganAt);
     this.notes.tell(
@@ -243,6 +294,7 @@ export class BackfilledTable {
         `${FAILED_MAX} batches in a row were not committed, because other transactions write one row all the ` +
         `time. The last batch has ${quantity(ids.length, 'row')}.`,
     );
+    if (isCommitted) fillOthers();
     if (isCommitted) this.checkProgress(ids);
     return isCommitted;
   }

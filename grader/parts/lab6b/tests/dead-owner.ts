@@ -5,6 +5,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { f1 } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
+import { PADDING } from '#harness/scenario/padding';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { SimulatedSqlCluster, SqlNode } from '#harness/scenario/sql/sql-cluster';
 import { type IndexJob, findJob, replaceJob } from '#kit/sql/schema';
@@ -70,7 +71,9 @@ export const deadOwner = gradedTest('lab6b', 'dead-owner', {
   async run(context) {
     const run = await startSql(context, ...TIMES);
     const [owner, other] = run.cluster.nodes;
-    await checkAdoption(other!.service!.code);
+    await checkAdoption(context, other!.service!.code);
+    // The rest has no padding, so the first seed is enough for it.
+    if (context.setting(PADDING) > 0) return;
     await run.fill(other!, [1, 2, 3, 4]);
     for (const state of ['delete-only', 'write-only', 'backfill']) {
       await interrupt(context, run, 'addIndex', state, crash);

@@ -8,6 +8,7 @@ import { frozen } from '#harness/simulation/own-data';
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { printRow } from '#grader/parts/lab6a/tests/print-values';
 import { f1 } from '#grader/parts/scenarios/references';
+import { PaddedTable, tableSizes } from '#grader/parts/scenarios/sql/padded-table';
 import { check } from '#harness/scenario/check';
 import { numbersTable, storedRow, valueIndex } from '#harness/scenario/sql/numbers-table';
 import { toHex } from '#kit/bytes';
@@ -59,10 +60,12 @@ export const entryChanges = gradedTest('lab6b', 'entry-changes', {
         const fresh = code.fresh();
         const { entryChange } = fresh.load('#labs/lab6b/index-states');
         const { entryOf } = fresh.load('#labs/lab6a/index-entries');
-        for (const { table, index, what, old, next } of [
-          ...numberWrites(state, isUnique),
-          ...similarWrites(state, isUnique),
-        ]) {
+        const tables = new Map<Table, PaddedTable>();
+        for (const write of [...numberWrites(state, isUnique), ...similarWrites(state, isUnique)]) {
+          const padded = tables.get(write.table) ?? new PaddedTable(write.table, tableSizes(context));
+          tables.set(write.table, padded);
+          const [{ what }, { table }, index] = [write, padded, padded.index(write.index)];
+          const [old, next] = [write.old, write.next].map((row) => row && padded.row(row));
           const given = `The index is ${state}${isUnique ? ' and unique' : ''}. A node ${what}.`;
           notes.call(() => `entryChange: the index is ${state}${isUnique ? ' and unique' : ''}, a node ${what}`);
           const change = entryChange(table, index, { ...(old && { old }), ...(next && { next }) });
@@ -212,8 +215,13 @@ function printEntry({ key, value }: KeyValue): [key: string, value: string] {
   return [toHex(key), toHex(value)];
 }
 
+/** The values of the case are at the end of a padded key. */
+function shortened(hex: string): string {
+  return hex.length > 400 ? `…${hex.slice(-80)}` : hex;
+}
+
 function describeChange({ deleted, added }: EntryChange): string {
-  const print = (entry: KeyValue): string => `the entry ${printEntry(entry).join(' with the value ')}`;
+  const print = (entry: KeyValue): string => `the entry ${printEntry(entry).map(shortened).join(' with the value ')}`;
   const parts = [deleted && `${print(deleted)} to delete`, added && `${print(added)} to write`];
   return parts.filter((part) => part !== undefined).join(' and ') || 'no change';
 }

@@ -1,4 +1,5 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { listPadding } from '#grader/parts/scenarios/list-padding';
 
 import { backfilledRows, rowsThatChange } from './backfill';
 import { deadOwner, returningOwner } from './dead-owner';
@@ -15,16 +16,16 @@ import { waitingForNodes } from './waiting-for-nodes';
 
 export const tests: readonly GradedTest[] = [
   orderOfStates,
-  entryChanges,
+  listPadding(entryChanges),
   waitingForNodes,
   backfilledRows,
   rowsThatChange,
-  jobSteps,
+  listPadding(jobSteps),
   slowNode,
   slowTransactions,
   uniqueIndex,
   droppedIndex,
-  deadOwner,
+  listPadding(deadOwner),
   returningOwner,
   simulatedChanges,
   everything,

@@ -17,6 +17,7 @@ import { Unavailable } from '#kit/unavailable';
 
 import { INDEX, jobsIn, stateIn } from './job-rules';
 import { OUTAGES, failForLong } from './long-failures';
+import { SchemaPadding } from './padded-schema';
 import { jobsAtOnce, jobsInTurn } from './several-jobs';
 import { type BackfillFailure, type Disturbance, SharedSchema } from './shared-schema';
 
@@ -102,16 +103,17 @@ export const jobSteps = gradedTest('lab6b', 'job-steps', {
   references: f1('section 3'),
   docsAnchor: 'jobs',
   async run(context) {
+    const padding = new SchemaPadding(context, 'b');
     for (const job of [INDEX, REMOVAL])
-      await context.part(async (part) => void (await complete(await loadCode(part), job)));
+      await context.part(async (part) => void (await complete(await loadCode(part), padding, job)));
     for (const disturbance of DISTURBANCES)
       for (const job of [INDEX, REMOVAL])
-        await context.part(async (part) => disturbEachCall(await loadCode(part), job, disturbance));
+        await context.part(async (part) => disturbEachCall(await loadCode(part), padding, job, disturbance));
     for (const failure of FAILURES)
       await context.part(async (part) => {
         const code = await loadCode(part);
-        await expectFailure(code, failure);
-        for (const disturbance of DISTURBANCES) await disturbEachCall(code, INDEX, disturbance, failure);
+        await expectFailure(code, padding, failure);
+        for (const disturbance of DISTURBANCES) await disturbEachCall(code, padding, INDEX, disturbance, failure);
       });
     for (const jobs of [jobsInTurn, jobsAtOnce]) await context.part(async (part) => jobs(await loadCode(part)));
     for (const outage of OUTAGES) await context.part((part) => failForLong(part, outage));
@@ -120,23 +122,25 @@ export const jobSteps = gradedTest('lab6b', 'job-steps', {
 
 async function disturbEachCall(
   code: ScriptedCode,
+  padding: SchemaPadding,
   job: IndexJob,
   disturbance: Omit<Disturbance, 'at'>,
   failure?: BackfillFailure,
 ): Promise<void> {
   for (let at = 1, isOver = false; !isOver; at++) {
-    const schema = await complete(code.fresh(), job, { ...disturbance, at }, failure);
+    const schema = await complete(code.fresh(), padding, job, { ...disturbance, at }, failure);
     isOver = !schema.isDisturbed;
   }
 }
 
 async function complete(
   code: ScriptedCode,
+  padding: SchemaPadding,
   job: IndexJob,
   disturbance?: Disturbance,
   failure?: BackfillFailure,
 ): Promise<SharedSchema> {
-  const schema = new SharedSchema(job, code.subject('job'), disturbance, failure);
+  const schema = new SharedSchema(job, padding, code.subject('job'), disturbance, failure);
   await work(code, schema, job);
   // Run the jobs that are left in the schema, as a real node would.
   for (const kind of jobsIn(schema.current)) await work(code, schema, { ...INDEX, kind });
@@ -173,8 +177,8 @@ async function errorOf(code: ScriptedCode, schema: SharedSchema, job: IndexJob):
   }
 }
 
-async function expectFailure(code: ScriptedCode, failure: BackfillFailure): Promise<void> {
-  const schema = new SharedSchema(INDEX, code.subject('job'), undefined, failure);
+async function expectFailure(code: ScriptedCode, padding: SchemaPadding, failure: BackfillFailure): Promise<void> {
+  const schema = new SharedSchema(INDEX, padding, code.subject('job'), undefined, failure);
   const error = await errorOf(code, schema, INDEX);
   check(
     (error as { code?: number } | undefined)?.code === failure.code,

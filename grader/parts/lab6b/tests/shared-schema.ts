@@ -13,6 +13,7 @@ import { Unavailable } from '#kit/unavailable';
 import { quantity } from '#kit/quantity';
 
 import { INDEX, checkStep, hasTable, jobsIn, stateAfterStep, stateIn } from './job-rules';
+import type { SchemaPadding } from './padded-schema';
 
 /** An upper bound for the host calls that any job needs. */
 const CALLS_MAX = 200;
@@ -79,6 +80,7 @@ export class SharedSchema {
 
   constructor(
     job: IndexJob,
+    private readonly padding: SchemaPadding,
     private readonly notes: SubjectNotes,
     private readonly disturbance: Disturbance | undefined,
     private readonly failure?: BackfillFailure,
@@ -158,11 +160,11 @@ export class SharedSchema {
   get host(): SchemaHost {
     return {
       id: INDEX.owner,
-      liveNodes: async () => ['a', 'b'],
+      liveNodes: async () => [...this.padding.nodes, 'a', 'b'],
       readSchema: async () => {
         await this.call('readSchema');
         this.note(`readSchema returns: ${this.shown()}`);
-        return this.schema;
+        return this.padding.add(this.schema);
       },
       changeSchema: (edit) => this.change(edit),
       beginBatch: async (table) => {
@@ -207,9 +209,9 @@ export class SharedSchema {
     await this.call('changeSchema');
     // Call `edit` once and discard its result. The real server also calls it again if some node is not ready for the
     // change, or if another change came first.
-    edit(this.schema);
+    edit(this.padding.add(this.schema));
     await this.call('changeSchema');
-    const edited = edit(this.schema);
+    const edited = this.padding.edit(this.schema, edit);
     if (edited === this.schema) return this.note('changeSchema changes nothing');
     const [before, after] = [this.schema, frozen({ ...edited, version: this.schema.version + 1 })];
     this.schema = after;

@@ -1,6 +1,6 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/parts/scenarios/draws';
-import { PADDING, among, padding } from '#harness/scenario/padding';
+import { MANY, PADDING, among, padding } from '#harness/scenario/padding';
 import { frozen } from '#harness/simulation/own-data';
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { f1 } from '#grader/parts/scenarios/references';
@@ -62,14 +62,15 @@ export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
     const code = await loadCode(context);
     const notes = code.subject('leases');
     // Each call is a case of its own, with other nodes and another clock.
-    const nodesBehind: NodesBehind = (...args) =>
+    const call: NodesBehind = (...args) =>
       code
         .fresh()
         .load('#labs/lab6b/nodes-behind')
         .nodesBehind(...args);
+    let nodesBehind = amongOthers(call, padding(context, 'other leases'));
     const expect = (leases: readonly SchemaLease[], nowMs: number, behind: readonly string[], lead: string): void => {
       notes.call(
-        () => `nodesBehind(table ${TABLE.id} of version ${TABLE.version}, ${printLeases(leases)}, ${nowMs} ms)`,
+        () => `nodesBehind(table ${TABLE.id} of version ${TABLE.version}, ${JSON.stringify(leases)}, ${nowMs} ms)`,
       );
       const found = nodesBehind(TABLE, leases, { nowMs, commitMs: COMMIT_MS }).map(({ node }) => node);
       notes.result(() => returns(printNodes(found)));
@@ -82,8 +83,13 @@ export const waitingForNodes = gradedTest('lab6b', 'waiting-for-nodes', {
       expect([{ ...CURRENT, ...changed }], nowMs, isBehind ? ['a'] : [], lead);
     }
     const several = CASES.slice(0, 6).map(([, changed], i) => ({ ...CURRENT, ...changed, node: 'abcdef'[i]! }));
-    const all = among(several, harmlessLeases(padding(context, 'other leases')), 'around');
-    expect(all, 500, ['c', 'd', 'e'], `Of ${all.length} nodes, c, d and e can write the old definition. Expected`);
+    expect(
+      several,
+      500,
+      ['c', 'd', 'e'],
+      `Of ${several.length} nodes, c, d and e can write the old definition. Expected`,
+    );
+    nodesBehind = amongOthers(call, padding(context, 'other leases in a random case', MANY));
     const draws = new Draws(context, LEASES);
     for (const _ of draws.steps('cases', DRAWN_CASES)) checkDrawn(nodesBehind, draws);
   },
@@ -123,14 +129,33 @@ function checkDrawn(nodesBehind: NodesBehind, draws: Draws): void {
   );
 }
 
-/** The leases of nodes that are up to date, and of nodes that died long ago. */
-function harmlessLeases(count: number): readonly SchemaLease[] {
-  const dead = { version: 1, expiresAtMs: 0 };
-  return Array.from({ length: count }, (_, i) => ({ ...CURRENT, ...(i % 2 === 1 && dead), node: `other ${i}` }));
-}
-
-function printLeases(leases: readonly SchemaLease[]): string {
-  return leases.length > 6 ? `${leases.length} leases` : JSON.stringify(leases);
+/**
+ * Adds the leases of other nodes, which are up to date, died long ago, or are behind. The nodes of the case also write
+ * other tables. The result has only the nodes of the case.
+ */
+function amongOthers(nodesBehind: NodesBehind, count: number): NodesBehind {
+  if (count === 0) return nodesBehind;
+  const otherTables = Object.fromEntries(Array.from({ length: Math.min(count, MANY) }, (_, i) => [400 + i, 1]));
+  const names = Array.from({ length: count }, (_, i) => `other ${i}`);
+  return (table, leases, times) => {
+    const current = { version: table.version, older: {}, expiresAtMs: times.nowMs + 1 };
+    const kinds = [
+      current,
+      { ...current, version: 1 },
+      { ...current, version: 1, expiresAtMs: times.nowMs - times.commitMs - 1 },
+    ];
+    const others = names.map((node, i) => ({ node, ...kinds[i % kinds.length]! }));
+    const own = leases.map((lease) =>
+      lease.version === 1 ? lease : { ...lease, older: { ...otherTables, ...lease.older } },
+    );
+    const found = nodesBehind(table, Object.freeze(among(own, others, own.length > 1 ? 'around' : 'before')), times);
+    const { other = [], ofCase = [] } = Object.groupBy(found, ({ node }) =>
+      node.startsWith('other') ? 'other' : 'ofCase',
+    );
+    const what = `There are ${count} other leases, and every third one is valid and too old. Expected of these nodes`;
+    checkEqual(other.length, Math.floor((count + 1) / 3), 'waiting for nodes', what);
+    return ofCase;
+  };
 }
 
 function printNodes(nodes: readonly string[]): string {

@@ -3,7 +3,7 @@ import { Draws } from '#grader/parts/scenarios/draws';
 import { committed, committedPut } from '#grader/parts/scenarios/mvcc/records';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { millWheel } from '#grader/parts/scenarios/references';
-import { PADDING } from '#harness/scenario/padding';
+import { MANY, PADDING, padding } from '#harness/scenario/padding';
 import { type Purpose, purpose } from '#harness/simulation/choices/choices';
 import type { ComparedValues } from '#harness/verdict/subject';
 import { compareValues } from '#harness/checkers/compare';
@@ -11,7 +11,8 @@ import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { tracedCall } from '#harness/scenario/traced-calls';
 import { printTimestamp } from '#kit/timestamp';
-import type { ResolvedChanges } from '#kit/changes/change';
+import { bytesOf, compareBytes } from '#kit/bytes';
+import type { ChangedTransaction, ResolvedChanges } from '#kit/changes/change';
 import type { WriteOperation } from '#kit/engine';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
 import { quantity } from '#kit/quantity';
@@ -20,7 +21,7 @@ import { changeAt } from './scenarios/compare-changes';
 import { FeedRegion } from './scenarios/feed-region';
 import { ModelTarget, type TargetFault } from './scenarios/model-target';
 import { followRandomRegion } from './scenarios/random-region';
-import { drawFirstTimestamp, loadCode, longHistory, randomHistory } from './scenarios/source-history';
+import { drawFirstTimestamp, loadCode, longHistory, otherKeys, randomHistory } from './scenarios/source-history';
 import { TwoClusters } from './scenarios/two-clusters';
 import { severalTargets } from './several-feeds';
 
@@ -53,6 +54,7 @@ export const copiedOnce = gradedTest('lab6c', 'copied-once', {
     await context.part(longFeed);
     // This part is slow and has no random choices, so only some seeds run it.
     if (new Draws(context, CHOICE, SEVERAL_TARGETS).oneIn(10)) await context.part(severalTargets);
+    if (context.setting(PADDING) > 0) await context.part(withRareFaults);
   },
 });
 
@@ -70,6 +72,17 @@ async function withAnotherCopier(context: ScenarioContext): Promise<void> {
   const { choices } = context.simulation;
   await copyAll(context, (transaction) =>
     choices.choose(CHOICE, 0, transaction, 4) === 0 ? 'another copier' : undefined,
+  );
+}
+
+/** Each call has many transactions, and each kind of fault strikes in the middle of such a call. */
+async function withRareFaults(context: ScenarioContext): Promise<void> {
+  const stretch = padding(context, 'times as many transactions', (4 * MANY) / TRANSACTIONS);
+  const [period, faults] = [2 * stretch + 1, [...FAULTS, 'another copier'] as const];
+  await copyAll(
+    context,
+    (number) => (number % period === 0 ? faults[(number / period) % faults.length] : undefined),
+    stretch,
   );
 }
 
@@ -110,20 +123,29 @@ async function longFeed(context: ScenarioContext): Promise<void> {
   }
 }
 
-/** Copies all transactions. After each fault a new copier starts, at or before the target's position. */
-async function copyAll(context: ScenarioContext, faultOf: (transaction: number) => TargetFault): Promise<void> {
+/**
+ * Copies all transactions. After each fault a new copier starts, at or before the target's position.
+ * @param stretch multiplies the number of transactions, also in each call. If it is 1, the transactions get padding
+ */
+async function copyAll(
+  context: ScenarioContext,
+  faultOf: (transaction: number) => TargetFault,
+  stretch = 1,
+): Promise<void> {
   const { simulation } = context;
   let code = await loadCode(context);
   const first = drawFirstTimestamp(context);
-  const { history } = randomHistory(context, TRANSACTIONS, first);
+  const { history: drawn } = randomHistory(context, stretch * TRANSACTIONS, first);
+  const others = otherKeys(stretch === 1 ? padding(context, 'other keys of a transaction', MANY) : 0);
+  const history = drawn.map((transaction, i) => (i % 2 === 0 ? withOtherKeys(transaction, others) : transaction));
   const target = new ModelTarget(history, faultOf);
   target.position = first;
   const end = history.at(-1)!.commitTimestamp + 5n;
   for (let round = 1; target.position < end; round++) {
     const draw = (what: number, bound: number): bigint => BigInt(simulation.choices.choose(CHOICE, round, what, bound));
     const { position } = target;
-    const from = position - draw(1, 3) * 15n;
-    const to = from + 25n + draw(2, 50);
+    const from = position - draw(1, 3) * 15n * BigInt(stretch);
+    const to = from + (25n + draw(2, 50)) * BigInt(stretch);
     const resolved = to > end ? end : to;
     const transactions = history.filter(({ commitTimestamp }) => commitTimestamp > from && commitTimestamp <= resolved);
     const what =
@@ -145,6 +167,16 @@ async function copyAll(context: ScenarioContext, faultOf: (transaction: number) 
       () => ({ unsafe: target.position > expected, comparison: comparePosition(expected, target) }),
     );
   }
+}
+
+/** Lets a transaction also write other keys, with the values of its own changes. Values that are long become deletes. */
+function withOtherKeys(transaction: ChangedTransaction, keys: readonly string[]): ChangedTransaction {
+  const { changes } = transaction;
+  const others = keys.map((key, i) => {
+    const own = changes[i % changes.length]!;
+    return { ...own, key: bytesOf(`other ${key}`), value: (own.value?.length ?? 0) < MANY ? own.value : undefined };
+  });
+  return { ...transaction, changes: [...changes, ...others].sort((left, right) => compareBytes(left.key, right.key)) };
 }
 
 /** @returns false if a call of the target has failed */

@@ -1,4 +1,5 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { listPadding } from '#grader/parts/scenarios/list-padding';
 
 import { copiedOnce, copies } from './copying';
 import { errors } from './errors';
@@ -12,12 +13,12 @@ export const tests: readonly GradedTest[] = [
   laterChanges,
   fewReads,
   oldestLock,
-  meanwhile,
-  errors,
+  listPadding(meanwhile),
+  listPadding(errors),
   oneOrder,
-  ranges,
+  listPadding(ranges),
   copiedOnce,
-  copies,
+  listPadding(copies),
   twoPhases,
   earlyCommits,
   changedRegions,

@@ -14,7 +14,7 @@ import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults'
 import { percolator } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, among, padding } from '#harness/scenario/padding';
+import { MANY, PADDING, among, padding } from '#harness/scenario/padding';
 import { quantity } from '#kit/quantity';
 import type { WriteBatch } from '#kit/engine';
 import { versionKey } from '#kit/mvcc/keys';
@@ -56,9 +56,6 @@ const CHANGES_AFTER_20 = [
   changeAt('g', '', 32n),
 ];
 
-/** The limit for the second kind of padding in a case, which keeps the case fast. */
-const FEW = 1_100;
-
 export const firstChanges = gradedTest('lab6c', 'first-changes', {
   ...DEFAULTS,
   title: 'A feed begins with all changes that were committed after its start, and with no others',
@@ -86,15 +83,15 @@ async function history(context: ScenarioContext): Promise<void> {
 /** The records of `history` follow those of other keys, and the key "b" has many later records. */
 async function manyKeys(context: ScenarioContext): Promise<void> {
   const others = otherKeys(padding(context, 'other keys'));
-  const later = Array.from({ length: padding(context, 'later records of a key', FEW) }, (_, i) => BigInt(100 + 2 * i));
-  const value = valueToExceedPage(FEW);
+  const later = Array.from({ length: padding(context, 'later records of a key', MANY) }, (_, i) => BigInt(100 + 2 * i));
+  const value = valueToExceedPage(MANY);
   const region = await FeedRegion.start(context, [
     ...others.map((key) => committed(key, WriteKind.Delete, 33n, 34n)),
     ...later.flatMap((start) => committedPut('b', value, start, start + 1n)),
-    ...later.map((start) => rolledBack('b', start + 2n * BigInt(FEW))),
+    ...later.map((start) => rolledBack('b', start + 2n * BigInt(MANY))),
     ...HISTORY,
   ]);
-  region.lastTimestamp += 4n * BigInt(FEW);
+  region.lastTimestamp += 4n * BigInt(MANY);
   await region.feed({ from: 20n }).expectNext({
     changes: [
       ...CHANGES_AFTER_20,
@@ -257,7 +254,7 @@ async function manyChanges(context: ScenarioContext): Promise<void> {
   await feed.next();
   region.lastTimestamp = 120n;
   const deleted = otherKeys(padding(context, 'other batches'));
-  const written = otherKeys(padding(context, 'keys of a batch', FEW));
+  const written = otherKeys(padding(context, 'keys of a batch', MANY));
   const large = written.flatMap((key) => committedPut(key, 'x', 110n, 111n));
   const small = deleted.map((key) => [committed(key, WriteKind.Delete, 33n, 34n)]);
   const own = HISTORY.map((operation) => [operation]);

@@ -12,7 +12,7 @@ import {
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { spanner } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, PADDING_MAX, among, padding } from '#harness/scenario/padding';
+import { MANY, PADDING, PADDING_MAX, among, padding } from '#harness/scenario/padding';
 import { WriteKind } from '#kit/mvcc/write';
 import { quantity } from '#kit/quantity';
 import { composeTimestamp, printTimestamp } from '#kit/timestamp';
@@ -224,8 +224,6 @@ async function locksInLongBacklog(context: ScenarioContext): Promise<void> {
   await feed.expectResolved(60n, `${why} Now "x" is unlocked.`);
 }
 
-/** The calls take time, so there are fewer than the largest padding. */
-const CALLS_MAX = 1_100;
 const MINUTE = composeTimestamp({ physicalMs: 60_000, logical: 0 });
 
 /** A lock stays for hours, while other locks come and go. Then its transaction commits at an early timestamp. */
@@ -233,7 +231,7 @@ async function longLock(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, [storedValue('z', '1', 50n), lockedBy('z', 50n)]);
   const feed = region.feed();
   await feed.next();
-  const others = otherKeys(padding(context, 'calls with other locks', CALLS_MAX));
+  const others = otherKeys(padding(context, 'calls with other locks', MANY));
   for (const [i, key] of others.entries()) {
     region.lastTimestamp += MINUTE;
     await region.apply(lockedBy(key, region.allocate()), ...others.slice(Math.max(0, i - 1), i).map(unlocked));

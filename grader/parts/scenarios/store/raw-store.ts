@@ -49,13 +49,6 @@ async function readPlaces(
   return values;
 }
 
-/** Starts a store that does not crash. */
-export async function startedNode(context: ScenarioContext): Promise<{ store: RawStore; node: RawNode }> {
-  const store = rawStore(context);
-  await store.start();
-  return { store, node: tracedNode(context, store) };
-}
-
 /** The running node of a store, for calls that the test makes itself, without a client. */
 export function tracedNode({ simulation }: ScenarioContext, store: RawStore): RawNode {
   return tracedCalls(store.service!, RAW_CALLS, { simulation, actor: store.actor, areRequests: true });

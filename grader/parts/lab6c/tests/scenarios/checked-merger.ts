@@ -4,6 +4,7 @@ import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { MANY, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
 import { bytesOf } from '#kit/bytes';
@@ -15,18 +16,34 @@ import { describeTransaction, isSameTransaction } from '#grader/parts/scenarios/
 
 import { describeChangeAt, listBriefly } from './compare-changes';
 import { hasWrongTransactions } from './feed-harm';
+import { type MergerPadding, otherChanges, otherRanges } from './padded-mergers';
 import { loadCode } from './source-history';
 
 /** The maximum number of transactions, and of changes per transaction, that a failure message shows. */
 const LINES_MAX = 40;
 const CHARACTERS_MAX = 1_000;
 
+/** Each answer takes time for each range, so there are fewer ranges than other padding. */
+const RANGES_MAX = 550;
+
 /** Wraps the solution's merger, and records its calls for reports. */
 export class CheckedMerger {
+  /** In a seed with padding, these mergers get each call too, and must give the same results. */
+  private readonly padded: (readonly [CheckedMerger, MergerPadding])[] = [];
+
   private constructor(private readonly merger: ChangeMerger) {}
 
   static async start(context: ScenarioContext, range: KeyRange = {}, from = 0n): Promise<CheckedMerger> {
-    return CheckedMerger.of(context, await loadCode(context), range, from);
+    const code = await loadCode(context);
+    const merger = CheckedMerger.of(context, code, range, from);
+    const [ranges, changes] = [padding(context, 'other ranges', RANGES_MAX), padding(context, 'copies of keys', MANY)];
+    for (const others of ranges === 0 ? [] : [otherRanges(range, ranges), otherChanges(range, changes)]) {
+      const padded = CheckedMerger.of(context, code.fresh(), others.feed, from);
+      for (const answer of others.answers) padded.add(...answer);
+      merger.padded.push([padded, others]);
+      context.simulation.reportProgress();
+    }
+    return merger;
   }
 
   /** Creates a merger from the modules in `code`, which other mergers may share. */
@@ -51,6 +68,7 @@ export class CheckedMerger {
 
   add(range: KeyRange, changes: readonly Change[], resolved: bigint): void {
     this.merger.add(range, { changes: changes.map((change) => ({ ...change })), resolved });
+    for (const [each, others] of this.padded) each.add(others.range(range), others.changes(changes), resolved);
   }
 
   expectResolvedIn(range: KeyRange, expected: bigint, why: string): void {
@@ -63,6 +81,8 @@ export class CheckedMerger {
         `${printTimestamp(found)}.`,
       () => ({ unsafe: found > expected, comparison: compareValues(printTimestamp(expected), printTimestamp(found)) }),
     );
+    for (const [each, others] of this.padded)
+      each.expectResolvedIn(others.range(range), expected, `${why} ${others.what}`);
   }
 
   expectTake(transactions: readonly ChangedTransaction[], resolved: bigint, property: Property, why: string): void {
@@ -85,6 +105,10 @@ export class CheckedMerger {
       },
       () => ({ unsafe: taken.resolved > resolved || hasWrongTransactions(transactions, taken) }),
     );
+    for (const [each, others] of this.padded) {
+      const expected = transactions.map((own) => ({ ...own, changes: others.changes(own.changes) }));
+      each.expectTake(expected, resolved, property, `${why} ${others.what}`);
+    }
   }
 }
 

@@ -4,6 +4,7 @@ import { compareValues } from '#harness/checkers/compare';
 import { check, checkRefused } from '#harness/scenario/check';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { MANY, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import { SubjectNotes } from '#harness/scenario/subject-notes';
 import { tracedCall } from '#harness/scenario/traced-calls';
@@ -23,6 +24,7 @@ import { withSubject } from '#harness/verdict/subject';
 import { type ExpectedChange, checkChanges, describeChangeAt, listBriefly, versionOf } from './compare-changes';
 import { CountedReader } from './counted-reader';
 import { hasWrongChanges } from './feed-harm';
+import { RegionPadding } from './region-padding';
 
 interface RegionService {
   readonly code: ModuleScope;
@@ -63,7 +65,7 @@ type HostCall = 'timestamp()' | 'read()';
 
 /**
  * A fake region without Raft. The test decides which batches it applies, and when. Timestamps are small numbers, unless
- * the test sets `lastTimestamp`.
+ * the test sets `lastTimestamp`. In a seed with padding, the region also has the keys of `RegionPadding`.
  */
 export class FeedRegion {
   lastTimestamp = 100n;
@@ -76,15 +78,17 @@ export class FeedRegion {
   private constructor(
     private readonly context: ScenarioContext,
     private readonly store: SimulatedNode<RegionService>,
+    private readonly others: RegionPadding | undefined,
   ) {}
 
-  static async start(context: ScenarioContext, records: WriteBatch = []): Promise<FeedRegion> {
+  static async start(context: ScenarioContext, records: WriteBatch = [], otherKeysMax = MANY): Promise<FeedRegion> {
     const store = context.store(async ({ engine, runtime }, code): Promise<RegionService> => {
       await engine.open();
       return { code, engine, runtime };
     });
     await store.start();
-    const region = new FeedRegion(context, store);
+    const count = padding(context, 'other keys of the region', otherKeysMax);
+    const region = new FeedRegion(context, store, count === 0 ? undefined : new RegionPadding(count));
     if (records.length > 0) await region.applyAll([records]);
     return region;
   }
@@ -115,7 +119,7 @@ export class FeedRegion {
       isSentence: true,
     }));
     await this.store.service!.engine.write(operations, { sync: true });
-    for (const batch of batches) this.log.push(batch);
+    for (const batch of this.others?.apply(batches, this.lastTimestamp) ?? batches) this.log.push(batch);
   }
 
   allocate(): bigint {
@@ -142,9 +146,16 @@ export class FeedRegion {
   feed(options: Partial<RegionFeedOptions> = {}, neighbour: FeedRegion = this): CheckedFeed {
     const { RegionFeed: Feed } = neighbour.load('#labs/lab6c/region-feed');
     const readers: CountedReader[] = [];
-    const feed = new Feed(this.host(readers), { from: 0n, skipsCopies: false, ...options });
+    const all = { from: 0n, skipsCopies: false, ...options };
+    const feed = new Feed(this.host(readers), { ...all });
+    const filter = this.others?.filter(all);
     const notes = new SubjectNotes(this.context.simulation, this.store.actor, 'feed');
-    return new CheckedFeed(feed, readers, notes, options.from);
+    return new CheckedFeed(
+      filter ? { next: async () => filter(await feed.next()) } : feed,
+      readers,
+      notes,
+      options.from,
+    );
   }
 
   /** Calls a feed of this region, which has no locks. It must promise a new timestamp of the host. */
@@ -174,8 +185,9 @@ export class FeedRegion {
         const reader = new CountedReader(engine.snapshot(), typeof this.fault === 'number' ? this.fault : 0);
         if (typeof this.fault === 'number') this.fault = undefined;
         readers.push(reader);
+        const padded = this.others?.reader(reader) ?? reader;
         await this.answered();
-        return { reader, applied };
+        return { reader: padded, applied: this.others?.backlog(applied) ?? applied };
       },
     };
   }

@@ -6,6 +6,7 @@ import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
 import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { MANY, padding } from '#harness/scenario/padding';
 import { purpose } from '#harness/simulation/choices/choices';
 import { bytesOf } from '#kit/bytes';
 import type { Change } from '#kit/changes/change';
@@ -22,6 +23,8 @@ import { type CheckedFeed, FeedRegion } from './feed-region';
 const STEPS = purpose('changes: transactions of a region');
 const STEP_COUNT = 120;
 const KEY_COUNT = 6;
+const ACTOR_WITH_IDLE_CALLS = 9;
+const FEEDS_WITH_IDLE_CALLS = 3;
 const TTL_MS = 3_000;
 const LONGER_THAN_TTL = composeTimestamp({ physicalMs: 10 * TTL_MS, logical: 0 });
 
@@ -58,7 +61,10 @@ interface Follower {
  * @param actor selects an independent stream of random choices
  */
 export async function followRandomRegion(context: ScenarioContext, actor: number, subjects: Subjects): Promise<void> {
-  await new RandomRegion(await FeedRegion.start(context), new Draws(context, STEPS, actor), subjects).run();
+  // Padding takes time, so the regions take turns: some have other keys, and in one the feeds have had many calls.
+  const region = await FeedRegion.start(context, [], actor % 2 === 0 ? MANY : 0);
+  const idleCalls = actor === ACTOR_WITH_IDLE_CALLS ? padding(context, 'idle calls', MANY) : 0;
+  await new RandomRegion(region, new Draws(context, STEPS, actor), subjects, idleCalls).run();
 }
 
 class RandomRegion {
@@ -70,11 +76,13 @@ class RandomRegion {
   /** The changes whose versions garbage collection has deleted. */
   private readonly collected = new Set<Change>();
   private followers: readonly Follower[] = [];
+  private readonly haveIdled = new Set<Follower>();
 
   constructor(
     private readonly region: FeedRegion,
     private readonly draws: Draws,
     private readonly subjects: Subjects,
+    private readonly idleCalls: number,
   ) {
     this.keys = drawKeys(draws, KEY_COUNT);
     region.lastTimestamp = LARGE;
@@ -208,7 +216,11 @@ class RandomRegion {
 
   private async callOne(): Promise<void> {
     if (this.followers.length === 0) this.beginFeed();
-    await this.call(this.draws.oneOf(this.followers));
+    const follower = this.draws.oneOf(this.followers);
+    await this.call(follower);
+    if (this.haveIdled.has(follower) || this.haveIdled.size === FEEDS_WITH_IDLE_CALLS) return;
+    this.haveIdled.add(follower);
+    for (let i = 0; i < this.idleCalls; i++) await this.call(follower);
   }
 
   private async call(follower: Follower): Promise<void> {

@@ -1,0 +1,113 @@
+/**
+ * The store of lab1's tests. In a seed with padding, it has served many requests before the case begins, many of its
+ * readers are still open, and each batch of the case has many other operations. None of this changes a right answer.
+ */
+import type { RawNode } from '#cluster/raw-node';
+import {
+  type RawService,
+  type RawStore,
+  makeRawNode,
+  rawService,
+  tracedNode,
+} from '#grader/parts/scenarios/store/raw-store';
+import { deleteOf } from '#grader/parts/scenarios/store/padded-writes';
+import type { ScenarioContext } from '#harness/scenario/context';
+import { MANY, among, padding } from '#harness/scenario/padding';
+import type { ModuleScope } from '#harness/simulation/code-source';
+import { bytesOf } from '#kit/bytes';
+import { COLUMN_FAMILIES } from '#kit/column-family';
+import type { Engine, WriteBatch, WriteOperation } from '#kit/engine';
+import { MemEngine } from '#kit/engines/mem-engine';
+import type { Storage } from '#kit/storage';
+
+/** Creates a store that runs lab1, without starting it. */
+export function paddedStore(context: ScenarioContext): RawStore {
+  let isRestart = false;
+  return context.store(async ({ engine }, code) => {
+    // The earlier requests run on an empty engine, which fits only a disk that is still empty.
+    const node = paddedNode(context, code, engine, isRestart ? 0 : undefined);
+    isRestart = true;
+    await node.start();
+    return node;
+  });
+}
+
+/** Starts a store that does not crash. */
+export async function startedNode(context: ScenarioContext): Promise<{ store: RawStore; node: RawNode }> {
+  const store = paddedStore(context);
+  await store.start();
+  return { store, node: tracedNode(context, store) };
+}
+
+/** Creates a node, without starting it. The earlier requests are a part of its start. */
+export function paddedNode(
+  context: ScenarioContext,
+  code: ModuleScope,
+  engine: Engine,
+  earlier = padding(context, 'earlier requests of each kind', MANY),
+): RawService {
+  const count = padding(context, 'other operations in a batch', MANY);
+  if (count === 0) return rawService(makeRawNode(code, engine));
+
+  // The earlier requests leave no data. So an engine in memory can serve them, which adds no events to the trace.
+  let current = engine;
+  const switched = Object.freeze<Engine>({
+    open: () => engine.open(),
+    close: () => engine.close(),
+    write: (batch, options) => current.write(batch, options),
+    snapshot: () => current.snapshot(),
+  });
+  const node = makeRawNode(code, switched);
+  const start = async (): Promise<void> => {
+    await node.start();
+    if (earlier === 0) return;
+    const scratch = new MemEngine();
+    await scratch.open();
+    current = scratch;
+    await serveEarlierRequests(node, earlier);
+    current = engine;
+    context.simulation.reportProgress();
+  };
+  const others = otherOperations(count);
+  const storage: Storage = {
+    start,
+    stop: () => node.stop(),
+    write: (batch) => node.storage.write(batch.length === 0 ? batch : among(batch, others, 'around')),
+    reader: () => node.storage.reader(),
+  };
+  return rawService({
+    storage: storage as RawNode['storage'],
+    start,
+    stop: () => node.stop(),
+    rawGet: (request) => node.rawGet(request),
+    rawPut: (request) => node.rawPut(request),
+    rawDelete: (request) => node.rawDelete(request),
+    rawScan: (request) => node.rawScan(request),
+  });
+}
+
+function otherPut(i: number, value = bytesOf('other')): WriteOperation & { readonly type: 'put' } {
+  return { type: 'put', cf: COLUMN_FAMILIES[i % COLUMN_FAMILIES.length]!, key: bytesOf(`other ${i}`), value };
+}
+
+/** Puts and deletes that leave no key. The first value has a kilobyte for each operation. */
+function otherOperations(count: number): WriteBatch {
+  const large = otherPut(0, new Uint8Array(1_024 * count));
+  return [large, ...Array.from({ length: count }, (_, i) => deleteOf(otherPut(i)))];
+}
+
+/** Ignores the outcomes, because the test may belong to an earlier task than some of these requests. */
+async function serveEarlierRequests(node: RawNode, count: number): Promise<void> {
+  const puts = Array.from({ length: count }, (_, i) => otherPut(i));
+  const forEach = async (request: (put: (typeof puts)[number]) => unknown): Promise<void> => {
+    for (const put of puts) await Promise.try(request, put).catch(() => undefined);
+  };
+  await forEach(({ cf, key, value }) =>
+    node.rawPut({ cf, key, value }).catch(() => node.storage.write([{ type: 'put', cf, key, value }])),
+  );
+  await forEach(({ cf, key }) => node.rawGet({ cf, key }));
+  await forEach(({ cf, key }) => node.rawScan({ cf, startKey: key, limit: 1 }));
+  await forEach(() => node.storage.reader());
+  await forEach(({ cf, key }) => node.rawDelete({ cf, key }));
+  await node.storage.write(puts.map(deleteOf));
+}

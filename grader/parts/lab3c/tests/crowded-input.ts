@@ -1,0 +1,73 @@
+/** Adds regions or stores to an input of the balancer, in such a way that the same moves are right. */
+import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
+import type { RegionInfo } from '#kit/scheduler/region-info';
+import type { Peer } from '#kit/wire/meta';
+
+export interface CrowdedInput {
+  /** Completes the sentence "The input also has …". */
+  readonly what: string;
+  readonly input: BalanceInput;
+  /** The regions of `input` before they got new ids. Unless its size differs, each is a region of the case. */
+  readonly originals: readonly RegionInfo[];
+}
+
+/**
+ * Adds copies of the regions of the case, so the padding has every role and every number of peers that the case has.
+ * Every second round of copies is too large to move. So are all copies of the `chosen` region, which thus stays rare.
+ */
+export function amongRegions(
+  input: BalanceInput,
+  chosen: RegionMove | undefined,
+  count: number,
+  place: 'before' | 'behind',
+): CrowdedInput {
+  const { stores, regions } = input;
+  const tooLarge = 1 + Math.floor(Math.max(...stores.map(({ size }) => size)) / 2);
+  const sources = Array.from({ length: regions.length === 0 ? 0 : count }, (_, i) => regions[i % regions.length]!);
+  const copies = sources.map((info, i) => {
+    const keepsSize = Math.floor(i / regions.length) % 2 === 0 && info.region.id !== chosen?.regionId;
+    return keepsSize ? info : { ...info, approximateSize: tooLarge };
+  });
+  const inOrder = (others: readonly RegionInfo[]): RegionInfo[] =>
+    place === 'before' ? [...others, ...regions] : [...regions, ...others];
+  const what = `copies of these regions ${place} them, ${count} in all. Some are too large to move`;
+  return { what, input: { ...input, regions: renumbered(inOrder(copies), 1) }, originals: inOrder(copies) };
+}
+
+/**
+ * Adds stores without regions. Each is either not up, or too full for a target.
+ * @param firstId the regions get ids from this one on
+ */
+export function amongStores(input: BalanceInput, count: number, firstId: number): CrowdedInput {
+  const fullest = Math.max(...input.stores.map(({ size }) => size));
+  const others = Array.from({ length: count }, (_, i) => ({
+    id: input.stores.at(-1)!.id + 1 + i,
+    size: i % 8 === 0 ? 0 : fullest,
+    isUp: i % 8 > 1,
+  }));
+  return {
+    what: `other stores without regions, ${count} in all. Each is not up, or has the size of the fullest store`,
+    input: { ...input, stores: [...input.stores, ...others], regions: renumbered(input.regions, firstId) },
+    originals: input.regions,
+  };
+}
+
+/** Gives the regions consecutive ids and ranges, and their peers new ids. */
+function renumbered(infos: readonly RegionInfo[], firstId: number): RegionInfo[] {
+  const bounds = Array.from({ length: infos.length + 1 }, (_, i) => Uint8Array.of(i >> 8, i));
+  return infos.map((info, i) => {
+    const id = firstId + i;
+    const peerOf = ({ storeId }: Peer): Peer => ({
+      id: 100 * id + info.region.peers.findIndex((peer) => peer.storeId === storeId),
+      storeId,
+    });
+    const region = {
+      ...info.region,
+      id,
+      startKey: bounds[i]!,
+      endKey: bounds[i + 1]!,
+      peers: info.region.peers.map(peerOf),
+    };
+    return { ...info, region, leader: peerOf(info.leader), pendingPeers: info.pendingPeers.map(peerOf) };
+  });
+}
