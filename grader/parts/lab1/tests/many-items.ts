@@ -169,15 +169,17 @@ function writesWithOperations(engine: RecordedEngine, first: number): RecordedWr
   return engine.writes.slice(first).filter(({ batch }) => batch.length > 0);
 }
 
-/** The contracts compare each write with all others in flight, so a report would take minutes with more than `MANY`. */
+/** The contracts compare each write with all others in flight, so a report would take minutes with thousands. */
+const WRITES_IN_FLIGHT = 300;
+
 async function writeAll(
   engine: RecordedEngine,
   entries: readonly KeyValue[],
   what: string,
   write: (entry: KeyValue) => Promise<RawPutResponse>,
 ): Promise<void> {
-  for (let start = 0; start < entries.length; start += MANY) {
-    const responses = await Promise.all(entries.slice(start, start + MANY).map(write));
+  for (let start = 0; start < entries.length; start += WRITES_IN_FLIGHT) {
+    const responses = await Promise.all(entries.slice(start, start + WRITES_IN_FLIGHT).map(write));
     const one = `${what}, one of ${responses.length} at the same time`;
     for (const response of responses) checkDone(response, one);
     const last = engine.writes.findLast(({ batch, sync }) => sync || batch.length > 0);

@@ -1,6 +1,6 @@
 /**
  * The store of lab1's tests. In a seed with padding, it has served many requests before the case begins, many of its
- * readers are still open, and each batch of the case has many other operations. None of this changes a right answer.
+ * readers are still open, and the batches of the case have many other operations. No right answer changes.
  */
 import type { RawNode } from '#cluster/raw-node';
 import {
@@ -24,8 +24,7 @@ import type { Storage } from '#kit/storage';
 export function paddedStore(context: ScenarioContext): RawStore {
   let isRestart = false;
   return context.store(async ({ engine }, code) => {
-    // The earlier requests run on an empty engine, which fits only a disk that is still empty.
-    const node = paddedNode(context, code, engine, isRestart ? 0 : undefined);
+    const node = paddedNode(context, code, engine, isRestart);
     isRestart = true;
     await node.start();
     return node;
@@ -39,14 +38,20 @@ export async function startedNode(context: ScenarioContext): Promise<{ store: Ra
   return { store, node: tracedNode(context, store) };
 }
 
-/** Creates a node, without starting it. The earlier requests are a part of its start. */
+/** Each padded batch takes milliseconds, so only the first batches of a case are padded. */
+const PADDED_BATCHES_MAX = 10;
+
+/**
+ * Creates a node, without starting it. The earlier requests are a part of its start.
+ * @param isRestart there is no padding after a restart, because the earlier requests assume an empty disk
+ */
 export function paddedNode(
   context: ScenarioContext,
   code: ModuleScope,
   engine: Engine,
-  earlier = padding(context, 'earlier requests of each kind', MANY),
+  isRestart: boolean,
 ): RawService {
-  const count = padding(context, 'other operations in a batch', MANY);
+  const count = isRestart ? 0 : padding(context, 'other operations in a batch', MANY);
   if (count === 0) return rawService(makeRawNode(code, engine));
 
   // The earlier requests leave no data. So an engine in memory can serve them, which adds no events to the trace.
@@ -60,19 +65,21 @@ export function paddedNode(
   const node = makeRawNode(code, switched);
   const start = async (): Promise<void> => {
     await node.start();
-    if (earlier === 0) return;
     const scratch = new MemEngine();
     await scratch.open();
     current = scratch;
-    await serveEarlierRequests(node, earlier);
+    await serveEarlierRequests(node, padding(context, 'earlier requests of each kind', MANY));
     current = engine;
     context.simulation.reportProgress();
   };
   const others = otherOperations(count);
+  let batches = 0;
+  const padded = (batch: WriteBatch): WriteBatch =>
+    batch.length === 0 || ++batches > PADDED_BATCHES_MAX ? batch : among(batch, others, 'around');
   const storage: Storage = {
     start,
     stop: () => node.stop(),
-    write: (batch) => node.storage.write(batch.length === 0 ? batch : among(batch, others, 'around')),
+    write: (batch) => node.storage.write(padded(batch)),
     reader: () => node.storage.reader(),
   };
   return rawService({

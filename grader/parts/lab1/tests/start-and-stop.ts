@@ -34,7 +34,7 @@ async function startsAndStops(context: ScenarioContext): Promise<void> {
   let engine: Engine | undefined;
   const store: RawStore = context.store(async (interfaces, code) => {
     engine = interfaces.engine;
-    return paddedNode(context, code, interfaces.engine, store.incarnations > 1 ? 0 : undefined);
+    return paddedNode(context, code, interfaces.engine, store.incarnations > 1);
   });
   await store.start();
   const node = tracedNode(context, store);

@@ -104,8 +104,8 @@ export class BalanceDecisions {
   private afterEarlierCalls(input: BalanceInput): NodeCode {
     const code = this.code.fresh();
     const { balanceRegion } = code.load('#labs/lab3c/balance-region');
-    for (let left = padding(this.context, 'earlier calls', MANY); left > 0; left--)
-      balanceRegion(this.withNewIds(input, 0).input);
+    const earlier = frozen(this.withNewIds(input, 0).input);
+    for (let left = padding(this.context, 'earlier calls', MANY); left > 0; left--) balanceRegion(earlier);
     return code;
   }
 

@@ -3,7 +3,6 @@
  * schedulers that also know many other regions. There it must have the same effect as in the small cluster.
  */
 import { describeInfo, describeInfos, describeStore, indented, plainInfo } from '#grader/parts/scenarios/describe';
-import { equalValues } from '#harness/checkers/difference';
 import { check, checkSame } from '#harness/scenario/check';
 import { MANY } from '#harness/scenario/padding';
 import type { ModuleScope } from '#harness/simulation/code-source';
@@ -38,6 +37,7 @@ export class CrowdedCluster {
   private readonly cluster = new ClusterInfo();
   private readonly others: readonly RegionInfo[];
   private readonly otherCounters: ReadonlyMap<number, StoreCounters>;
+  private readonly otherStores: readonly number[];
 
   /** @param place where the other regions are. On the opposite side, the ranges of the case stay open */
   constructor(
@@ -48,6 +48,7 @@ export class CrowdedCluster {
     while (otherRegions.length < count) otherRegions.push(otherRegion(otherRegions.length));
     this.others = otherRegions.slice(0, count);
     this.otherCounters = recount(this.others);
+    this.otherStores = [...this.otherCounters.keys()];
     for (const info of this.others) this.cluster.regions.put(info);
     for (const [storeId, counters] of this.otherCounters) this.cluster.counters.set(storeId, { ...counters });
   }
@@ -74,7 +75,7 @@ export class CrowdedCluster {
 
   /** Checks that this scheduler knows the other regions, and apart from them the same as `small`. */
   expectLike(small: ClusterInfo, heartbeat: RegionInfo): void {
-    const { regions, counters } = this.cluster;
+    const { regions } = this.cluster;
     const isOther = (id: number): boolean => id >= FIRST_ID && id < FIRST_ID + this.others.length;
     const own = regions.all().filter(({ region }) => !isOther(region.id));
     const expected = small.regions.all().map((info) => this.moved(info));
@@ -89,11 +90,13 @@ export class CrowdedCluster {
       () => `${this.describe(heartbeat)}Expected that all other regions stay, found ${regions.size - own.length}.`,
     );
 
-    for (const storeId of new Set([...small.counters.keys(), ...counters.keys(), ...this.otherCounters.keys()])) {
+    const isChanged = (storeId: number): boolean =>
+      !areEqual(countersOf(this.cluster, storeId), this.otherCounters.get(storeId) ?? NO_COUNTERS);
+    for (const storeId of [...small.counters.keys(), ...this.otherStores.filter(isChanged)]) {
       const sum = sumOf(countersOf(small, storeId), this.otherCounters.get(storeId) ?? NO_COUNTERS);
       const found = countersOf(this.cluster, storeId);
       check(
-        FIELDS.every((field) => equalValues(sum[field], found[field])),
+        areEqual(sum, found),
         'store counters',
         () =>
           `${this.describe(heartbeat)}Expected for store ${storeId}\n  ${describeStore(sum)}\n` +
@@ -116,6 +119,15 @@ export class CrowdedCluster {
 }
 
 const FIELDS = ['regionCount', 'leaderCount', 'pendingCount', 'regionSize'] as const;
+
+function areEqual(left: Readonly<StoreCounters>, right: Readonly<StoreCounters>): boolean {
+  return (
+    left.regionCount === right.regionCount &&
+    left.leaderCount === right.leaderCount &&
+    left.pendingCount === right.pendingCount &&
+    left.regionSize === right.regionSize
+  );
+}
 
 function sumOf(left: Readonly<StoreCounters>, right: Readonly<StoreCounters>): StoreCounters {
   const sum = { ...left };

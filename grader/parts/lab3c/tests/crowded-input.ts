@@ -57,17 +57,15 @@ function renumbered(infos: readonly RegionInfo[], firstId: number): RegionInfo[]
   const bounds = Array.from({ length: infos.length + 1 }, (_, i) => Uint8Array.of(i >> 8, i));
   return infos.map((info, i) => {
     const id = firstId + i;
-    const peerOf = ({ storeId }: Peer): Peer => ({
-      id: 100 * id + info.region.peers.findIndex((peer) => peer.storeId === storeId),
-      storeId,
-    });
-    const region = {
-      ...info.region,
-      id,
-      startKey: bounds[i]!,
-      endKey: bounds[i + 1]!,
-      peers: info.region.peers.map(peerOf),
+    const { regionEpoch, peers: oldPeers } = info.region;
+    const peers = oldPeers.map(({ storeId }, place) => ({ id: 100 * id + place, storeId }));
+    const peerOf = ({ storeId }: Peer): Peer => peers.find((peer) => peer.storeId === storeId)!;
+    return {
+      region: { id, startKey: bounds[i]!, endKey: bounds[i + 1]!, regionEpoch, peers },
+      leader: peerOf(info.leader),
+      term: info.term,
+      pendingPeers: info.pendingPeers.map(peerOf),
+      approximateSize: info.approximateSize,
     };
-    return { ...info, region, leader: peerOf(info.leader), pendingPeers: info.pendingPeers.map(peerOf) };
   });
 }
