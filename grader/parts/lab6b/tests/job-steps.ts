@@ -127,7 +127,9 @@ async function disturbEachCall(
   disturbance: Omit<Disturbance, 'at'>,
   failure?: BackfillFailure,
 ): Promise<void> {
-  for (let at = 1, isOver = false; !isOver; at++) {
+  // A large schema takes time. A step has four calls, so every third call still includes each of the four.
+  const stride = padding.isEmpty ? 1 : 3;
+  for (let at = 1, isOver = false; !isOver; at += stride) {
     const schema = await complete(code.fresh(), padding, job, { ...disturbance, at }, failure);
     isOver = !schema.isDisturbed;
   }

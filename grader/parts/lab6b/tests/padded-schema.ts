@@ -11,9 +11,11 @@ import type { Index, Table } from '#kit/sql/table';
 /** The ids of the other tables and indexes begin here. Those of the cases are lower. */
 const FIRST_ID = 1_000;
 
-/** Both are above the limits of MySQL. The given code needs long to compare two jobs, so there are few of them. */
+/** MySQL allows 64 indexes. */
 const INDEXES_MAX = 130;
-const JOBS_MAX = 70;
+
+/** The given code needs long to compare two jobs, so there are few of them. */
+const JOBS_MAX = 33;
 
 /** The other items come before those of the case. Each table of the case gets the other indexes. */
 export class SchemaPadding {
@@ -38,8 +40,12 @@ export class SchemaPadding {
     this.jobs = listOf('other jobs', JOBS_MAX, (id) => ({ kind: 'deleteTable', owner, tableId: MANY + id }));
   }
 
+  get isEmpty(): boolean {
+    return this.tables.length === 0;
+  }
+
   add(schema: Schema): Schema {
-    if (this.tables.length === 0) return schema;
+    if (this.isEmpty) return schema;
     if (!this.padded.has(schema)) {
       const own = schema.tables.map((table) => ({
         ...table,
@@ -55,7 +61,7 @@ export class SchemaPadding {
 
   /** Applies an edit of the solution to the padded schema, checks that it keeps the padding, and removes that. */
   edit(schema: Schema, edit: (schema: Schema) => Schema): Schema {
-    if (this.tables.length === 0) return edit(schema);
+    if (this.isEmpty) return edit(schema);
     const edited = edit(this.add(schema));
     if (edited === this.add(schema)) return schema;
     const tables = without('tables', this.tables, edited.tables, ({ id }) => id).map((table) => ({

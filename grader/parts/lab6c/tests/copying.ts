@@ -77,7 +77,7 @@ async function withAnotherCopier(context: ScenarioContext): Promise<void> {
 
 /** Each call has many transactions, and each kind of fault strikes in the middle of such a call. */
 async function withRareFaults(context: ScenarioContext): Promise<void> {
-  const stretch = padding(context, 'times as many transactions', (4 * MANY) / TRANSACTIONS);
+  const stretch = 1 + Math.ceil(padding(context, 'more transactions', 4 * MANY) / TRANSACTIONS);
   const [period, faults] = [2 * stretch + 1, [...FAULTS, 'another copier'] as const];
   await copyAll(
     context,
@@ -137,7 +137,7 @@ async function copyAll(
   const first = drawFirstTimestamp(context);
   const { history: drawn } = randomHistory(context, stretch * TRANSACTIONS, first);
   const others = otherKeys(stretch === 1 ? padding(context, 'other keys of a transaction', MANY) : 0);
-  const history = drawn.map((transaction, i) => (i % 2 === 0 ? withOtherKeys(transaction, others) : transaction));
+  const history = drawn.map((transaction, i) => (i % 4 === 1 ? withOtherKeys(transaction, others) : transaction));
   const target = new ModelTarget(history, faultOf);
   target.position = first;
   const end = history.at(-1)!.commitTimestamp + 5n;

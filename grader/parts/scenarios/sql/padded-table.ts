@@ -33,6 +33,13 @@ export function tableSizes(context: ScenarioContext, largest = USUAL_MAX): Table
   };
 }
 
+function otherColumn(id: number, type: ColumnType): Column {
+  return frozen({ name: `other_${id}`, type, isNullable: true, state: 'public' });
+}
+
+/** All runs share these columns, which are frozen. */
+const tinyColumns: Column[] = [];
+
 /** The other columns and indexes come before those of the case. All rows have the same values in the other columns. */
 export class PaddedTable {
   readonly table: Table;
@@ -45,14 +52,9 @@ export class PaddedTable {
     const ids = Array.from({ length: count }, (_, id) => id);
     // The long value is in the middle, where a message does not print it.
     const long = sizes.columns === 0 ? [] : [count >> 1];
-    const typeOf = (id: number): ColumnType =>
-      id === long[0] ? { name: 'varbinary', length: count } : { name: 'tinyint' };
-    const columns = ids.map((id): Column => ({
-      name: `other_${id}`,
-      type: typeOf(id),
-      isNullable: true,
-      state: 'public',
-    }));
+    while (tinyColumns.length < count) tinyColumns.push(otherColumn(tinyColumns.length, { name: 'tinyint' }));
+    const columns = tinyColumns.slice(0, count);
+    for (const id of long) columns[id] = otherColumn(id, { name: 'varbinary', length: count });
     this.values = ids.map((id) => (id === long[0] ? new Uint8Array(count).fill(0x61) : 0n));
 
     const moved = (own: readonly number[]): number[] => own.map((id) => count + id);
