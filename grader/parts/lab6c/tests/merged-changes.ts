@@ -5,7 +5,7 @@ import { Draws } from '#grader/parts/scenarios/draws';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { millWheel } from '#grader/parts/scenarios/references';
-import { PADDING } from '#harness/scenario/padding';
+import { PADDING, padding } from '#harness/scenario/padding';
 import { type Purpose, purpose } from '#harness/simulation/choices/choices';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { EMPTY_BYTES } from '#kit/bytes';
@@ -15,8 +15,15 @@ import { quantity } from '#kit/quantity';
 import { contains } from '#kit/store/key-range';
 import { printTimestamp } from '#kit/timestamp';
 
-import { CheckedMerger, keys, printKeys } from './scenarios/checked-merger';
-import { change, drawFirstTimestamp, loadCode, longHistory, randomHistory } from './scenarios/source-history';
+import { CheckedMerger, RANGES_MAX, keys, printKeys } from './scenarios/checked-merger';
+import {
+  change,
+  drawFirstTimestamp,
+  loadCode,
+  longHistory,
+  otherKeys,
+  randomHistory,
+} from './scenarios/source-history';
 import { twoMergers } from './several-feeds';
 
 const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: millWheel('low watermarks') };
@@ -31,6 +38,7 @@ export const oneOrder = gradedTest('lab6c', 'one-order', {
   async run(context) {
     for (const part of [wholeTransactions, orderOfNumbers, laterStart, orderOfBytes, manyChanges, twoMergers])
       await context.part(part);
+    await context.part(manyRanges);
   },
 });
 
@@ -122,6 +130,23 @@ async function manyChanges(context: ScenarioContext): Promise<void> {
   merger.expectTake([], 0n, 'order of changes', `${why} Nothing is known of the other keys.`);
   merger.add({}, changes, resolved);
   merger.expectTake(history, resolved, 'order of changes', `${why} An answer for all keys has repeated them.`);
+}
+
+/** Many ranges answer, each up to a timestamp of its own, and one range stays silent until the end. */
+async function manyRanges(context: ScenarioContext): Promise<void> {
+  const merger = CheckedMerger.of(context, await loadCode(context));
+  const starts = otherKeys(padding(context, 'other ranges', RANGES_MAX));
+  const changes = [...starts, 'a'].map((key) => change(key, '1', 4n, 5n));
+  const rangeAt = (i: number): KeyRange => keys(i === 0 ? '' : starts[i]!, starts[i + 1] ?? 'a');
+  const why = `${quantity(starts.length, 'range')} before "a" answered, each with its own resolved timestamp.`;
+  for (const i of starts.keys()) {
+    merger.add(rangeAt(i), [changes[i]!], BigInt(10 + i));
+    merger.expectTake([], 0n, 'order of changes', 'Nothing is known of the keys from "a" on.');
+    context.simulation.reportProgress();
+  }
+  for (const i of starts.keys()) merger.expectResolvedIn(rangeAt(i), BigInt(10 + i), why);
+  merger.add({}, changes, 9n);
+  merger.expectTake(transactionsOf(changes), 9n, 'order of changes', `${why} Then all keys answered up to 9.`);
 }
 
 export const ranges = gradedTest('lab6c', 'ranges', {

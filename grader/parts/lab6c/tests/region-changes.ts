@@ -85,12 +85,13 @@ async function manyKeys(context: ScenarioContext): Promise<void> {
   const others = otherKeys(padding(context, 'other keys'));
   const later = Array.from({ length: padding(context, 'later records of a key', MANY) }, (_, i) => BigInt(100 + 2 * i));
   const value = valueToExceedPage(MANY);
-  const region = await FeedRegion.start(context, [
+  const records = [
     ...others.map((key) => committed(key, WriteKind.Delete, 33n, 34n)),
     ...later.flatMap((start) => committedPut('b', value, start, start + 1n)),
     ...later.map((start) => rolledBack('b', start + 2n * BigInt(MANY))),
     ...HISTORY,
-  ]);
+  ];
+  const region = await FeedRegion.start(context, records, 0);
   region.lastTimestamp += 4n * BigInt(MANY);
   await region.feed({ from: 20n }).expectNext({
     changes: [
@@ -248,7 +249,7 @@ async function anyBytesLater(context: ScenarioContext): Promise<void> {
 /** The records of `history` arrive among many small batches, and at the end of a large one. */
 async function manyChanges(context: ScenarioContext): Promise<void> {
   // The lock keeps the first call from promising more than 20.
-  const region = await FeedRegion.start(context, [lockedBy('z', 14n)]);
+  const region = await FeedRegion.start(context, [lockedBy('z', 14n)], 0);
   region.lastTimestamp = 20n;
   const feed = region.feed({ from: 20n });
   await feed.next();

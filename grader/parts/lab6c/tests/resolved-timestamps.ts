@@ -186,7 +186,7 @@ const LOCKS_PER_CALL = 2_200;
 /** The oldest lock is the last of many. One feed finds them in batches, and a later feed in its first scan. */
 async function manyLocks(context: ScenarioContext): Promise<void> {
   // This lock keeps the first feed from promising more than 40 until all others are there.
-  const region = await FeedRegion.start(context, [lockedBy('x', 40n)]);
+  const region = await FeedRegion.start(context, [lockedBy('x', 40n)], 0);
   const first = region.feed();
   await first.next();
   const others = otherKeys(padding(context, 'other locks'));
@@ -207,7 +207,7 @@ async function manyLocks(context: ScenarioContext): Promise<void> {
 
 /** Keys change their locks among many other batches. For each key, only its last operation counts. */
 async function locksInLongBacklog(context: ScenarioContext): Promise<void> {
-  const region = await FeedRegion.start(context, [lockedBy('x', 40n)]);
+  const region = await FeedRegion.start(context, [lockedBy('x', 40n)], 0);
   const feed = region.feed();
   await feed.next();
   const others = otherKeys(padding(context, 'other locks', PADDING_MAX / 2));
@@ -228,7 +228,7 @@ const MINUTE = composeTimestamp({ physicalMs: 60_000, logical: 0 });
 
 /** A lock stays for hours, while other locks come and go. Then its transaction commits at an early timestamp. */
 async function longLock(context: ScenarioContext): Promise<void> {
-  const region = await FeedRegion.start(context, [storedValue('z', '1', 50n), lockedBy('z', 50n)]);
+  const region = await FeedRegion.start(context, [storedValue('z', '1', 50n), lockedBy('z', 50n)], 0);
   const feed = region.feed();
   await feed.next();
   const others = otherKeys(padding(context, 'calls with other locks', MANY));

@@ -19,7 +19,7 @@ export interface TableSizes {
  * The checks take time for each index and each indexed column, so these numbers are below the server's limits. They are
  * above those of MySQL: 64 indexes with 16 columns each.
  */
-const USUAL_MAX: TableSizes = { columns: MANY, indexedColumns: 70, indexes: 130 };
+const USUAL_MAX: TableSizes = { columns: MANY, indexedColumns: 33, indexes: 130 };
 
 export const NO_PADDING: TableSizes = { columns: 0, indexedColumns: 0, indexes: 0 };
 

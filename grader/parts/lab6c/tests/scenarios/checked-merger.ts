@@ -24,7 +24,7 @@ const LINES_MAX = 40;
 const CHARACTERS_MAX = 1_000;
 
 /** Each answer takes time for each range, so there are fewer ranges than other padding. */
-const RANGES_MAX = 550;
+export const RANGES_MAX = 550;
 
 /** Wraps the solution's merger, and records its calls for reports. */
 export class CheckedMerger {

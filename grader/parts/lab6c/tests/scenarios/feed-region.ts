@@ -81,6 +81,7 @@ export class FeedRegion {
     private readonly others: RegionPadding | undefined,
   ) {}
 
+  /** @param otherKeysMax 0 for a case that has its own padding */
   static async start(context: ScenarioContext, records: WriteBatch = [], otherKeysMax = MANY): Promise<FeedRegion> {
     const store = context.store(async ({ engine, runtime }, code): Promise<RegionService> => {
       await engine.open();

@@ -62,7 +62,7 @@ interface Follower {
  */
 export async function followRandomRegion(context: ScenarioContext, actor: number, subjects: Subjects): Promise<void> {
   // Padding takes time, so the regions take turns: some have other keys, and in one the feeds have had many calls.
-  const region = await FeedRegion.start(context, [], actor % 2 === 0 ? MANY : 0);
+  const region = await FeedRegion.start(context, [], actor % 4 === 0 ? MANY : 0);
   const idleCalls = actor === ACTOR_WITH_IDLE_CALLS ? padding(context, 'idle calls', MANY) : 0;
   await new RandomRegion(region, new Draws(context, STEPS, actor), subjects, idleCalls).run();
 }

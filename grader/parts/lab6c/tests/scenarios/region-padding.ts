@@ -21,7 +21,7 @@ const PREFIX = bytesOf('!other');
 const VALUE = new Uint8Array(1_024).fill(0x78);
 
 /** Each round writes all other keys, so only the first transactions, locks and backlogs of a region get padding. */
-const ROUNDS_MAX = { commits: 2, locks: 3, backlogs: 12 };
+const ROUNDS_MAX = { commits: 2, locks: 3, backlogs: 8 };
 
 function isOther(key: Uint8Array | undefined): boolean {
   return key !== undefined && PREFIX.every((byte, i) => key[i] === byte);
