@@ -8,7 +8,8 @@ import { contains } from '#kit/store/key-range';
 export type Place = 'write' | 'reader' | 'read' | 'second entry';
 
 /**
- * A storage that throws a given error at one kind of operation, and tracks its open readers. Its first entry is "k"="v".
+ * A storage that throws a given error at one kind of operation, and tracks its open readers. Its first entry is
+ * "k"="v".
  */
 export class BrokenStorage {
   /** How often a request has reached the operation that fails. */

@@ -97,7 +97,7 @@ class BusyStore {
 
   /** Sends a get and a short scan for each key. The last requests name an unknown family. */
   async readAtOnce(asked: readonly KeyValue[], stored: readonly KeyValue[]): Promise<void> {
-    const { node, cf, context } = this;
+    const { node, context } = this;
     const when = `while ${2 * asked.length} reads are in flight`;
     let position = 0;
     const reads = asked.flatMap((entry, i) => {

@@ -146,8 +146,8 @@ function expectConcatenation(code: RowCode, draws: Draws, sizes: TableSizes): vo
     equalBytes(found, expected),
     'order of keys',
     () =>
-      `encodeColumns was called for the row ${printRow(row)} and ${columns}the column ids ${ids.slice(-shown).join(', ')}, ` +
-      `which have the types ${types.slice(-shown).map(printType).join(', ')}. ` +
+      `encodeColumns was called for the row ${printRow(row)} and ${columns}the column ids ` +
+      `${ids.slice(-shown).join(', ')}, which have the types ${types.slice(-shown).map(printType).join(', ')}. ` +
       `Expected the results of encodeKeyValue, one after the other: ${printKey(expected)}. Found ${printKey(found)}.`,
     () => ({ unsafe: true, comparison: compareValues(printKey(expected), printKey(found)) }),
   );

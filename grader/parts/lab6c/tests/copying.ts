@@ -169,7 +169,7 @@ async function copyAll(
   }
 }
 
-/** Lets a transaction also write other keys, with the values of its own changes. Values that are long become deletes. */
+/** Lets a transaction also write other keys, with the values of its own changes. Long values become deletes. */
 function withOtherKeys(transaction: ChangedTransaction, keys: readonly string[]): ChangedTransaction {
   const { changes } = transaction;
   const others = keys.map((key, i) => {

@@ -76,7 +76,7 @@ export function otherChanges(feed: KeyRange, count: number): MergerPadding {
     return [key, ...keys].map((each) => ({ ...change, key: each }));
   };
   return {
-    what: `For this merger, the keys are encoded, and an answer also has about ${quantity(count, 'copy', 'copies')} of them.`,
+    what: `This merger gets encoded keys, and each answer has about ${quantity(count, 'copy', 'copies')} of them.`,
     feed: range(feed),
     answers: [],
     range,
