@@ -11,9 +11,12 @@ export interface CrowdedInput {
   readonly originals: readonly RegionInfo[];
 }
 
+/** A solution may list all possible moves, and sort them with a slow comparison. So only a few copies can move. */
+const MOVABLE_COPIES_MAX = 12;
+
 /**
  * Adds copies of the regions of the case, so the padding has every role and every number of peers that the case has.
- * Every second round of copies is too large to move. So are all copies of the `chosen` region, which thus stays rare.
+ * All but the first copies are too large to move. So are all copies of the `chosen` region, which thus stays rare.
  */
 export function amongRegions(
   input: BalanceInput,
@@ -25,7 +28,7 @@ export function amongRegions(
   const tooLarge = 1 + Math.floor(Math.max(...stores.map(({ size }) => size)) / 2);
   const sources = Array.from({ length: regions.length === 0 ? 0 : count }, (_, i) => regions[i % regions.length]!);
   const copies = sources.map((info, i) => {
-    const keepsSize = Math.floor(i / regions.length) % 2 === 0 && info.region.id !== chosen?.regionId;
+    const keepsSize = i < MOVABLE_COPIES_MAX && info.region.id !== chosen?.regionId;
     return keepsSize ? info : { ...info, approximateSize: tooLarge };
   });
   const inOrder = (others: readonly RegionInfo[]): RegionInfo[] =>
