@@ -12,7 +12,6 @@ import { checkScan, firstDifference } from '#grader/parts/scenarios/store/check-
 import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 
 import { AnsweredClient } from './answered-client';
-import { staysRightWhenBusy } from './busy-store';
 import { handlesManyItems } from './many-items';
 import { startedNode } from './padded-store';
 
@@ -31,10 +30,6 @@ export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
       testCase('If a batch changes a key twice, the last change wins', () => lastChangeWins(node, client)),
       testCase('A batch keeps similar keys apart, in each column family', () => changesSimilarKeys(node, client)),
       testCase('A large batch follows the same rules, and many requests get right answers', handlesManyItems, {
-        onlyWith: PADDING,
-      }),
-      testCase('All rules hold while many requests are in flight, and in long scans', staysRightWhenBusy, {
-        each: ['', 'lock'],
         onlyWith: PADDING,
       }),
     ];

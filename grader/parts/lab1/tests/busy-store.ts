@@ -6,13 +6,12 @@ import type { RawNode } from '#cluster/raw-node';
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { checkScan } from '#grader/parts/scenarios/store/check-scan';
 import { MIB, extremeKeys, keysWithPrefixes } from '#grader/parts/scenarios/store/extreme-data';
-import { hasLargest } from '#grader/parts/scenarios/store/padded-writes';
 import { makeRawNode } from '#grader/parts/scenarios/store/raw-store';
 import { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
 import { checkDone, entriesIn, valueIn } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { check, checkBytes, checkEqual, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, PADDING, padding } from '#harness/scenario/padding';
+import { MANY, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { EMPTY_BYTES, compareBytes, printBytes } from '#kit/bytes';
 import type { EngineIterator, KeyValue } from '#kit/engine';
@@ -34,8 +33,6 @@ function hardEntries(count: number): KeyValue[] {
 }
 
 export async function staysRightWhenBusy(context: ScenarioContext, cf: string): Promise<void> {
-  // The case has no random choices, so smaller amounts would only cost time.
-  if (!hasLargest(context, PADDING)) return;
   const engine = new RecordedEngine(new MemEngine());
   const node = makeRawNode((await loadCode(context)).fresh(), engine.view());
   await node.start();

@@ -6,12 +6,14 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { type RawStore, makeRawNode, rawService } from '#grader/parts/scenarios/store/raw-store';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { MANY, PADDING } from '#harness/scenario/padding';
 import { chooseBetween, chooseWeighted, purpose } from '#harness/simulation/choices/choices';
 import { bytesOf, compareBytes, concatBytes, toHex } from '#kit/bytes';
 import { TypeKVError } from '#kit/errors';
 import type { Storage } from '#kit/storage';
 
 import { AnsweredClient } from './answered-client';
+import { staysRightWhenBusy } from './busy-store';
 import { paddedStore } from './padded-store';
 
 const OPERATION = purpose('ordered map: operation');
@@ -77,6 +79,9 @@ export const likeAnOrderedMap = gradedTest('lab1', 'like-an-ordered-map', {
         await client.expectScan(key, limit, map.scan(key, limit), cf);
       }
     }
+    // These parts have no random choices, so smaller amounts of padding would only cost time.
+    if (context.setting(PADDING) < MANY) return;
+    for (const cf of ['', 'lock']) await context.part((part) => staysRightWhenBusy(part, cf));
   },
 });
 
