@@ -75,7 +75,9 @@ export function paddedNode(
   const others = otherOperations(count);
   let batches = 0;
   const padded = (batch: WriteBatch): WriteBatch =>
-    batch.length === 0 || ++batches > PADDED_BATCHES_MAX ? batch : among(batch, others, 'around');
+    batch.length === 0 || ++batches > PADDED_BATCHES_MAX
+      ? batch
+      : among(batch, others, batch.length > 1 ? 'between' : 'before');
   const storage: Storage = {
     start,
     stop: () => node.stop(),
