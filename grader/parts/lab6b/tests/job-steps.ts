@@ -117,6 +117,8 @@ export const jobSteps = gradedTest('lab6b', 'job-steps', {
       });
     for (const jobs of [jobsInTurn, jobsAtOnce]) await context.part(async (part) => jobs(await loadCode(part)));
     for (const outage of OUTAGES) await context.part((part) => failForLong(part, outage));
+    for (const job of [INDEX, REMOVAL])
+      await context.part(async (part) => overtakeEachCall(await loadCode(part), padding, job));
   },
 });
 
@@ -131,6 +133,15 @@ async function disturbEachCall(
   const stride = padding.isEmpty ? 1 : 3;
   for (let at = 1, isOver = false; !isOver; at += stride) {
     const schema = await complete(code.fresh(), padding, job, { ...disturbance, at }, failure);
+    isOver = !schema.isDisturbed;
+  }
+}
+
+/** After two steps of another node, a step that is repeated blindly sets an earlier state again. */
+async function overtakeEachCall(code: ScriptedCode, padding: SchemaPadding, job: IndexJob): Promise<void> {
+  const happen = (schema: SharedSchema): void => void (schema.advance() && schema.advance());
+  for (let at = 1, isOver = false; !isOver; at++) {
+    const schema = await complete(code.fresh(), padding, job, { what: 'another node does two steps', happen, at });
     isOver = !schema.isDisturbed;
   }
 }
