@@ -57,7 +57,9 @@ export class CheckedTable {
   }
 
   row(...values: Value[]): StoredRow {
-    return storedRow(this.code, this.table, ...values);
+    // The solution sees only the padded definition, because a version of a table has just one.
+    const { handle } = storedRow(this.code, this.padded.table, ...this.padded.values, ...values);
+    return { handle, row: Object.freeze(values) };
   }
 
   insert(next: StoredRow): Promise<void> {

@@ -55,7 +55,7 @@ function expectEntries(code: RowCode, plain: Table, values: readonly Value[], si
   const padded = new PaddedTable(plain, sizes);
   const { table } = padded;
   const model = new TableModel(table, code);
-  const stored = padded.row(storedRow(code, plain, ...values));
+  const stored = storedRow(code, table, ...padded.values, ...values);
   for (const index of table.indexes) {
     const expected = model.expectedEntry(index, stored);
     const found = code.entryOf(table, index, stored);

@@ -45,7 +45,8 @@ export class PaddedTable {
   readonly table: Table;
   /** The number of other indexes that are unique. */
   readonly uniqueOthers: number;
-  private readonly values: readonly Value[];
+  /** The values of the other columns. */
+  readonly values: readonly Value[];
 
   constructor(plain: Table, sizes: TableSizes) {
     const count = Math.max(sizes.columns, sizes.indexedColumns);
