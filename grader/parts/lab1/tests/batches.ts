@@ -9,11 +9,11 @@ import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { MAX_KEY_BYTES } from '#kit/limits';
 import { checkScan, firstDifference } from '#grader/parts/scenarios/store/check-scan';
-import { startedNode } from '#grader/parts/scenarios/store/raw-store';
 import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 
 import { AnsweredClient } from './answered-client';
 import { handlesManyItems } from './many-items';
+import { startedNode } from './padded-store';
 
 export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
   title: 'The changes in a batch take effect in order. If a batch changes a key twice, the last change wins',

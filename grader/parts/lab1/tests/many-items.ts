@@ -43,10 +43,8 @@ async function start(context: ScenarioContext, engine: Engine): Promise<RawNode>
 
 /** The small entries of a large batch. `handlesManyItems` has the largest batch. */
 function others(context: ScenarioContext): KeyValue[] {
-  return numberedEntries('s', padding(context, 'other puts', OTHER_PUTS_MAX));
+  return numberedEntries('s', padding(context, 'other puts', MANY));
 }
-
-const OTHER_PUTS_MAX = 1_100;
 
 async function expectScan(node: RawNode, limit: number, expected: readonly KeyValue[], when: string): Promise<void> {
   const what = `scan from "", limit ${limit}, ${when}`;
@@ -289,7 +287,7 @@ export async function stopsDuringLargeWrite(context: ScenarioContext): Promise<v
     hasStored: () => true,
   });
   const writing = node.storage.write(batch).then(() => 'success', String);
-  const later = numberedEntries('t', padding(context, 'writes in flight', WRITES_IN_FLIGHT)).map((entry) =>
+  const later = numberedEntries('t', padding(context, 'writes in flight', MANY)).map((entry) =>
     node.storage.write(putsOf('default', [entry])).then(() => 'success', String),
   );
   await node.stop();

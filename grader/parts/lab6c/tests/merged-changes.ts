@@ -15,8 +15,15 @@ import { quantity } from '#kit/quantity';
 import { contains } from '#kit/store/key-range';
 import { printTimestamp } from '#kit/timestamp';
 
-import { CheckedMerger, keys, printKeys } from './scenarios/checked-merger';
-import { change, drawFirstTimestamp, longHistory, otherKeys, randomHistory } from './scenarios/source-history';
+import { CheckedMerger, RANGES_MAX, keys, printKeys } from './scenarios/checked-merger';
+import {
+  change,
+  drawFirstTimestamp,
+  loadCode,
+  longHistory,
+  otherKeys,
+  randomHistory,
+} from './scenarios/source-history';
 import { twoMergers } from './several-feeds';
 
 const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: millWheel('low watermarks') };
@@ -113,7 +120,7 @@ const CHANGES_MAX = 2_750;
 
 /** Many changes wait for a slow range, and then arrive a second time in an answer for all keys. */
 async function manyChanges(context: ScenarioContext): Promise<void> {
-  const merger = await CheckedMerger.start(context);
+  const merger = CheckedMerger.of(context, await loadCode(context));
   const history = longHistory(context, CHANGES_MAX);
   const resolved = history.at(-1)!.commitTimestamp;
   const changes = history.flatMap((transaction) => transaction.changes).reverse();
@@ -125,12 +132,9 @@ async function manyChanges(context: ScenarioContext): Promise<void> {
   merger.expectTake(history, resolved, 'order of changes', `${why} An answer for all keys has repeated them.`);
 }
 
-/** Each answer takes time for each range, so there are fewer than the largest padding. */
-const RANGES_MAX = 550;
-
 /** Many ranges answer, each up to a timestamp of its own, and one range stays silent until the end. */
 async function manyRanges(context: ScenarioContext): Promise<void> {
-  const merger = await CheckedMerger.start(context);
+  const merger = CheckedMerger.of(context, await loadCode(context));
   const starts = otherKeys(padding(context, 'other ranges', RANGES_MAX));
   const changes = [...starts, 'a'].map((key) => change(key, '1', 4n, 5n));
   const rangeAt = (i: number): KeyRange => keys(i === 0 ? '' : starts[i]!, starts[i + 1] ?? 'a');
