@@ -69,7 +69,7 @@ export function reportData(
     // them together.
     axis: isScripted || anomaly !== undefined ? 'step' : 'time',
     leftOut,
-    settings: changedSettings(test, explained.variation.settings),
+    settings: changedSettings(test, explained.variation.settings, explained.variation.sizes),
     threshold: explained.threshold,
     // Faults and the history exist only for simulated stores, not in a scripted test.
     faults: isScripted ? [] : faults.map((fault) => reportFault(fault, names)),

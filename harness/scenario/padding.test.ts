@@ -1,10 +1,10 @@
 import { type ShrinkOptions, shrink } from '#harness/shrinking/shrink';
 import { violation } from '#harness/verdict/verdict';
 
-import { PADDING, PADDING_MAX, above, among, padding } from './padding';
+import { PADDING, PADDING_MAX, above, among, hasLargest, padding } from './padding';
 import { runScenario } from './run-scenario';
 import type { Scenario } from './scenario';
-import { drawSettings } from './settings';
+import { changedSettings, drawSettings } from './settings';
 
 const code = { instance: () => ({ load: () => undefined as never }) };
 
@@ -13,13 +13,14 @@ const amounts = (seeds: number, firstSeed: number, count = seeds) =>
     Number(drawSettings({ id: 'padded', settings: [PADDING], seeds }, firstSeed + i)['padding'] ?? 0),
   );
 
-test('every grade has the largest amount, and less than a quarter of it in its other seeds', () => {
+test('every grade has the largest amount, and only small amounts in its other seeds', () => {
   for (const seeds of [2, 3, 4, 5, 12, 80])
     for (const firstSeed of [0, 1, 2, 3, 4, 5, 6, 500_000]) {
       const drawn = amounts(seeds, firstSeed);
       expect(Math.max(...drawn)).toBe(PADDING_MAX);
-      const others = drawn.filter((amount) => amount < PADDING_MAX);
-      expect(others.reduce((sum, amount) => sum + amount, 0)).toBeLessThanOrEqual(PADDING_MAX / 4);
+      const others = drawn.filter((amount) => amount > 0 && amount < PADDING_MAX);
+      expect(Math.max(0, ...others)).toBeLessThan(256);
+      expect(others.length).toBeLessThanOrEqual(seeds % 3 === 0 ? 1 : 2);
     }
 });
 
@@ -32,8 +33,8 @@ test('the default seeds begin without padding, and have the largest amount once'
 
 test('amounts of each number of digits are about equally likely', () => {
   const drawn = amounts(3, 1, 3_000).filter((amount) => amount > 0 && amount < PADDING_MAX);
-  for (const digits of [1, 2, 3, 4])
-    expect(drawn.filter((amount) => String(amount).length === digits).length).toBeGreaterThan(180);
+  for (const digits of [1, 2, 3])
+    expect(drawn.filter((amount) => String(amount).length === digits).length).toBeGreaterThan(130);
 });
 
 test('a test exceeds a real size, up to the limit of all tests', () => {
@@ -72,7 +73,7 @@ async function shrunkOf(scenario: Scenario, { maxEvents = 25_000, variation }: P
 test.each([16, 255, 5_000, 16_384])('shrinking finds that %d keys pass, and one more fails', async (limit) => {
   const { threshold, variation } = await shrunkOf(failsAbove(limit));
   const expected = { name: 'other keys', passesWith: limit, failsWith: limit + 1 };
-  expect([threshold, variation.settings]).toEqual([expected, { padding: limit + 1 }]);
+  expect([threshold, variation.sizes]).toEqual([expected, { 'other keys': limit + 1 }]);
   const replayed = await shrunkOf(failsAbove(limit), { maxEvents: 0, variation });
   expect(replayed.threshold).toEqual(expected);
 });
@@ -84,7 +85,8 @@ test('if the budget ends early, the threshold has two sizes that were really tri
 
 test('a failure that needs little or no padding has no threshold', async () => {
   const [little, none] = [await shrunkOf(failsAbove(1)), await shrunkOf(failsAbove(-1))];
-  expect([little.threshold, little.variation.settings]).toEqual([undefined, { padding: 2 }]);
+  const [shown] = changedSettings(failsAbove(1), little.variation.settings, little.variation.sizes);
+  expect([little.threshold, shown]).toMatchObject([undefined, { name: 'padding', value: 2 }]);
   expect([none.threshold, none.variation.settings]).toEqual([undefined, {}]);
 });
 
@@ -119,4 +121,15 @@ test('large inputs that do not matter are removed, even if the search for the th
   };
   const { run } = await shrunkOf(scenario, { maxEvents: 2_100 });
   expect(run.inputs.sizes).toEqual({ 'other keys': PADDING_MAX, 'other locks': 1, 'other versions': 1 });
+});
+
+test('a case that runs only with the largest padding still fails after its sizes are shrunk', async () => {
+  const scenario: Scenario = {
+    ...failsAbove(0),
+    async run(context) {
+      if (hasLargest(context, PADDING)) await failsAbove(20).run(context);
+    },
+  };
+  const { run, threshold } = await shrunkOf(scenario);
+  expect([run.failure?.message, threshold?.failsWith]).toEqual(['too many', 21]);
 });

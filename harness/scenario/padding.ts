@@ -48,6 +48,15 @@ export function padding(context: ScenarioContext, name: string, largest = PADDIN
   return amount === 0 ? 0 : context.inputs.size(name, amount);
 }
 
+export function hasPadding(context: ScenarioContext): boolean {
+  return context.setting(PADDING) > 0;
+}
+
+/** Whether this seed has the largest amount of `setting`. An expensive case runs only then, also in a shrunk run. */
+export function hasLargest(context: ScenarioContext, setting: Setting<number>): boolean {
+  return context.setting(setting) === setting.values[0];
+}
+
 /** Where the padding is, seen from the items that matter. `around` spreads it evenly over the other three places. */
 export type Place = 'before' | 'between' | 'behind' | 'around';
 

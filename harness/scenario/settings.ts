@@ -6,6 +6,8 @@
 import { purpose } from '#harness/simulation/choices/choices';
 import { SeededChoices } from '#harness/simulation/choices/seeded';
 
+import type { Sizes } from './inputs';
+
 export type SettingValue = number | boolean;
 
 /**
@@ -25,7 +27,7 @@ export interface Setting<Value extends SettingValue = SettingValue> {
   readonly isCyclic?: boolean;
   /**
    * Whether the setting is an amount of work, and `values` has only the largest one. Then one of the test's seeds has
-   * that value, and the others draw smaller ones on a logarithmic scale. Default: false.
+   * that value, and one draws a small one on a logarithmic scale. Default: false.
    */
   readonly isLogarithmic?: boolean;
 }
@@ -65,18 +67,22 @@ function drawValue({ id }: WithSettings, { name, values, isCyclic }: Setting, tu
   return values[(first + turn - round * values.length) % values.length]!;
 }
 
+/** The limit for the small amount of a grade. */
+const SMALL_AMOUNT_MAX = 255;
+
 /**
- * A grade has the largest amount, whatever its first seed is. Its other seeds together have less than a quarter of that
- * amount, so that their number and their luck change its time little.
+ * A grade has the largest amount once, whatever its first seed is. If it has enough seeds, one more has a small amount,
+ * and the others have none. So their number and their luck change its time little.
  */
 function drawAmount({ id, seeds = DEFAULTS_PERIOD }: WithSettings, { name, values }: Setting, turn: number): number {
   const largest = values[0] as number;
   const turnsPerGrade = Math.max(1, seeds - Math.ceil(seeds / DEFAULTS_PERIOD));
-  // A small amount comes first, because it finds most bugs sooner.
+  // The small amount comes first, because it finds many bugs sooner.
   if ((turn - 1) % turnsPerGrade === 0) return largest;
+  if (turn % turnsPerGrade !== 0) return 0;
   const choices = new SeededChoices(turn + 1, id);
   const choose = (step: number, count: number): number => choices.choose(purpose(`setting: ${name}`), step, 0, count);
-  const limit = Math.max(1, Math.floor(largest / (4 * (turnsPerGrade - 1))));
+  const limit = Math.min(SMALL_AMOUNT_MAX, Math.ceil(largest / 4));
   // Draws the number of binary digits, and then the digits. Unlike `Math.exp`, this is the same on every machine.
   const lowest = 1 << choose(0, limit.toString(2).length);
   return Math.min(limit, lowest + choose(1, lowest));
@@ -91,10 +97,17 @@ export interface ChangedSetting {
   readonly default: SettingValue;
 }
 
-export function changedSettings({ settings = [] }: WithSettings, values: SettingValues = {}): ChangedSetting[] {
-  return settings.flatMap(({ name, meaning, default: usual }) => {
-    const value = values[name] ?? usual;
-    return value === usual ? [] : [{ name, meaning: firstPhrase(meaning), value, default: usual }];
+/** @param sizes those of a shrunk run. No input is larger than they are, so an amount is shown as at most that large */
+export function changedSettings(
+  { settings = [] }: WithSettings,
+  values: SettingValues = {},
+  sizes: Sizes = {},
+): ChangedSetting[] {
+  const largest = Math.max(0, ...Object.values(sizes)) || Infinity;
+  return settings.flatMap(({ name, meaning, default: usual, isLogarithmic }) => {
+    const drawn = values[name] ?? usual;
+    const value = isLogarithmic ? Math.min(largest, Number(drawn)) : drawn;
+    return drawn === usual ? [] : [{ name, meaning: firstPhrase(meaning), value, default: usual }];
   });
 }
 

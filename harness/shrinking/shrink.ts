@@ -109,7 +109,7 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   if (isTooLong(options)) return search.result();
   await search.leaveOutParts();
   // A run with large inputs is expensive, so the sizes come before all other reductions.
-  await search.reduceSizes();
+  await search.sizes.minimize();
   await search.keepOnlyPadding();
   await search.resetSettings();
   await search.findSmall();
@@ -167,7 +167,7 @@ class Search {
   private runs = 0;
   private spent = 0;
   private spentOnInputs = 0;
-  private readonly sizes: SizeSearch;
+  readonly sizes: SizeSearch;
 
   constructor(private readonly options: ShrinkOptions) {
     this.best = options.run;
@@ -194,17 +194,6 @@ class Search {
   /** Gives each setting its default, unless the failure needs the drawn value. */
   async resetSettings(): Promise<void> {
     await minimize(Object.entries(this.best.settings), (kept) => this.tries({ settings: Object.fromEntries(kept) }));
-  }
-
-  /** Gives each size that the scenario declares the smallest value with which the run still fails. */
-  async reduceSizes(): Promise<void> {
-    await this.sizes.minimize();
-    const { settings, inputs } = this.best;
-    const largest = Math.max(1, ...Object.values(inputs.sizes));
-    if (Number(settings[PADDING.name] ?? 0) <= largest || this.best === this.options.run) return;
-    // A report shows the setting. No input has more padding than this, so the run stays the same.
-    this.variation = { ...this.variation, settings: { ...settings, [PADDING.name]: largest } };
-    this.best = { ...this.best, settings: this.variation.settings! };
   }
 
   /**

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 /** V8 calls such a flag a protector. Once it is false, the process takes a slow path forever. */
 const PROTECTORS = ['ArrayIterator', 'MapIterator', 'SetIterator', 'PromiseSpecies', 'ArraySpecies'];
 
-function afterLockdown(expression) {
+function afterLockdown(expression: string): unknown {
   const program = `require(${JSON.stringify(join(__dirname, 'lockdown.ts'))}).lockDown();
     process.stdout.write(JSON.stringify((() => { 'use strict'; return ${expression}; })()));`;
   const hook = join(__dirname, '..', 'typescript', 'register.js');

@@ -36,3 +36,8 @@ test('an old replay file without many items keeps its case, and loses only that 
   const variation = { part: 3, settings: { manyItems: false } };
   expect(currentVariation('lab2b/applied-with-index', variation)).toEqual({ part: 3, settings: {} });
 });
+
+test('a file with the setting knownRegions runs its test with the largest padding', () => {
+  const stored = { settings: { knownRegions: 300 }, part: 5, sizes: { 'known regions': 257 } };
+  expect(currentVariation('lab3c/store-counters', stored)).toEqual({ settings: { padding: 1_100 } });
+});

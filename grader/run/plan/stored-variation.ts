@@ -27,15 +27,16 @@ function withCurrentFields({ tame, ...variation }: StoredVariation): StoredVaria
 }
 
 /**
- * Up to version 0.11.0, the setting `manyItems` added a large case to a test. Padded cases have replaced it, at other
- * positions. So such a file now runs all cases of its test, with the largest padding.
+ * Up to version 0.11.0, the settings `manyItems` and `knownRegions` added a large case to a test. Padded cases have
+ * replaced it, at other positions. So such a file now runs all cases of its test, with the largest
+ * padding.
  */
 function withPadding(id: string, variation: StoredVariation): StoredVariation {
-  const { manyItems, ...settings } = (variation.settings ?? {}) as StoredVariation;
-  if (typeof manyItems !== 'boolean') return variation;
+  const { manyItems, knownRegions, ...settings } = (variation.settings ?? {}) as StoredVariation;
+  if (typeof manyItems !== 'boolean' && typeof knownRegions !== 'number') return variation;
   const test = findTest(id, EDITION);
   const largest = test && settingsOf(test).find(({ name }) => name === PADDING.name)?.values[0];
-  if (!manyItems || largest === undefined) return { ...variation, settings };
+  if (!(manyItems ?? knownRegions) || largest === undefined) return { ...variation, settings };
   const { part: _, sizes: __, ...others } = variation;
   return { ...others, settings: { ...settings, [PADDING.name]: largest } };
 }

@@ -1,6 +1,6 @@
 import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { listPadding } from '#grader/parts/scenarios/list-padding';
+import { padded } from '#grader/parts/scenarios/padded-tests';
 
 import { batchInOrder } from './batches';
 import { familiesApart, scanStaysInFamily } from './column-families';
@@ -51,4 +51,4 @@ export const tests: readonly GradedTest[] = checkDetailsOnlyIn(STRICT, [
   concurrentRequests,
   concurrentRequestsInCrashes,
   realGrpc,
-]).map((test) => (test.kind === 'simulated' ? listPadding({ ...test, maxEvents: MAX_EVENTS }) : test));
+]).map((test) => (test.kind === 'simulated' ? padded({ ...test, maxEvents: MAX_EVENTS }) : test));

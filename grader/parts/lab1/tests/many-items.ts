@@ -9,21 +9,14 @@ import type { RawNode } from '#cluster/raw-node';
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { checkScan } from '#grader/parts/scenarios/store/check-scan';
 import { MIB, keysWithPrefixes, largeEntry, numberedEntries, putsOf } from '#grader/parts/scenarios/store/extreme-data';
-import {
-  PLACES,
-  deleteOf,
-  hasLargest,
-  inAllPlaces,
-  rewrites,
-  rewrittenData,
-} from '#grader/parts/scenarios/store/padded-writes';
+import { PLACES, deleteOf, inAllPlaces, rewrites, rewrittenData } from '#grader/parts/scenarios/store/padded-writes';
 import { makeRawNode } from '#grader/parts/scenarios/store/raw-store';
 import { readData } from '#grader/parts/scenarios/store/read-disk';
 import { RecordedEngine, type RecordedWrite } from '#grader/parts/scenarios/store/recorded-engine';
 import { checkDone, entriesIn, valueIn } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { check, checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, PADDING, among, padding } from '#harness/scenario/padding';
+import { MANY, PADDING, among, hasLargest, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { EMPTY_BYTES, bytesOf, compareBytes, equalBytes, printBytes } from '#kit/bytes';
 import type { Engine, KeyValue, WriteOperation } from '#kit/engine';

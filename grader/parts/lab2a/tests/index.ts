@@ -1,5 +1,5 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { withPadding } from '#grader/parts/scenarios/raft/long-queue';
+import { withRaftPadding } from '#grader/parts/scenarios/raft/long-queue';
 
 import { majorityOfVotes } from './election-candidates';
 import { electionsEnd } from './election-ends';
@@ -38,7 +38,7 @@ import { readyUnderFaults, replicationOnUnreliableNetwork, replicationUnderFault
 export const earlyChecks: readonly GradedTest[] = [logReading, handleAppendAlone];
 
 /** The tests of lab2aa, lab2ab and lab2ac. */
-export const tests: readonly GradedTest[] = withPadding([
+export const tests: readonly GradedTest[] = withRaftPadding([
   // lab2aa, leader election
   startsAsFollower,
   higherTerm,

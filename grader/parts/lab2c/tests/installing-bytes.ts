@@ -8,11 +8,12 @@ import {
 } from '#grader/parts/scenarios/awkward-data';
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { EXTREME_KEYS } from '#grader/parts/scenarios/settings';
-import { LOG_PADDING, hasLargest } from '#grader/parts/scenarios/store/padded-writes';
+import { LOG_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { readEngine } from '#grader/parts/scenarios/store/read-disk';
 import type { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
 import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { hasLargest } from '#harness/scenario/padding';
 import { contains } from '#kit/store/key-range';
 import { putRegion } from '#kit/store/records';
 import type { NodeCode } from '#harness/scenario/node-code';

@@ -7,11 +7,11 @@ import { repeated, storageWith } from '#grader/parts/scenarios/raft/fake-message
 import { type ScriptedCode, loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { checkSameData } from '#grader/parts/scenarios/store/check-data';
 import { MIB, keysWithPrefixes, largeEntry, putsOf } from '#grader/parts/scenarios/store/extreme-data';
-import { LOG_PADDING, hasLargest } from '#grader/parts/scenarios/store/padded-writes';
+import { LOG_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { readEngine } from '#grader/parts/scenarios/store/read-disk';
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, padding } from '#harness/scenario/padding';
+import { MANY, hasLargest, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { compareBytes, keyId } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';

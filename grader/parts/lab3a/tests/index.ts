@@ -1,5 +1,5 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { withPadding } from '#grader/parts/scenarios/raft/long-queue';
+import { withRaftPadding } from '#grader/parts/scenarios/raft/long-queue';
 
 import { adding } from './adding';
 import { campaignAfterApplying } from './campaign-after-applying';
@@ -19,7 +19,7 @@ import { transferring } from './transferring';
 
 export const earlyChecks: readonly GradedTest[] = [guardElections];
 
-export const tests: readonly GradedTest[] = withPadding([
+export const tests: readonly GradedTest[] = withRaftPadding([
   // Membership changes.
   proposing,
   oneAtATime,

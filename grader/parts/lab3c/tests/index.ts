@@ -1,6 +1,6 @@
 import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { listPadding } from '#grader/parts/scenarios/list-padding';
+import { allPadded } from '#grader/parts/scenarios/padded-tests';
 
 import { anyOrder } from './any-order';
 import { convergence } from './convergence';
@@ -20,9 +20,9 @@ import { tolerance } from './tolerance';
 const STRICT = { 'boundary of the tolerance': [tolerance, randomBalance] };
 
 /** The tests that do not start a `ReportedCluster`, and do not call `expectMove`. Those two add the padding. */
-const UNPADDED = [anyOrder, noBackAndForth, convergence, newStore, downStore, mixed].map(({ id }) => id);
+const UNPADDED = [anyOrder, noBackAndForth, convergence, newStore, downStore, mixed];
 
-export const tests: readonly GradedTest[] = checkDetailsOnlyIn(STRICT, [
+const TESTS = checkDetailsOnlyIn(STRICT, [
   // Region heartbeats.
   sameEpoch,
   overlappingRegions,
@@ -44,4 +44,6 @@ export const tests: readonly GradedTest[] = checkDetailsOnlyIn(STRICT, [
   newStore,
   downStore,
   mixed,
-]).map((test) => (UNPADDED.includes(test.id) ? test : listPadding(test)));
+]);
+
+export const tests: readonly GradedTest[] = allPadded(TESTS, UNPADDED);

@@ -1,6 +1,6 @@
 import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { withPadding } from '#grader/parts/scenarios/mvcc/padded-runs';
+import { allPadded } from '#grader/parts/scenarios/padded-tests';
 
 import { bytesOnDisk, onlyTheBatch } from './batches';
 import { locks } from './locks';
@@ -22,4 +22,4 @@ const TESTS = checkDetailsOnlyIn({ 'open handles': [openIterators] }, [
   randomHistories,
 ]);
 
-export const tests: readonly GradedTest[] = withPadding(TESTS);
+export const tests: readonly GradedTest[] = allPadded(TESTS);

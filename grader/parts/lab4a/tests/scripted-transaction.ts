@@ -17,10 +17,9 @@ import { printTimestamp } from '#kit/timestamp';
 import type { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
 import { paddedHistory } from '#grader/parts/scenarios/mvcc/padded-history';
 import { type EntryRun, cursorsOf, paddedReader } from '#grader/parts/scenarios/mvcc/padded-reader';
-import { padsEachCase } from '#grader/parts/scenarios/mvcc/padded-runs';
 import { SMALL_CASE_MAX, keysOn } from '#grader/parts/scenarios/mvcc/situations';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, padding } from '#harness/scenario/padding';
+import { MANY, hasPadding, padding } from '#harness/scenario/padding';
 import { MemTree } from '#kit/engines/mem-tree';
 import { decodeVersionKey, versionRange } from '#kit/mvcc/keys';
 import type { Modules } from '#harness/simulation/modules';
@@ -139,7 +138,7 @@ export class ScriptedTransaction {
 }
 
 function paddingOf(context: ScenarioContext, disk: MemTree, timestamp: bigint): EntryRun[] {
-  if (!padsEachCase(context) || disk.size > SMALL_CASE_MAX) return [];
+  if (!hasPadding(context) || disk.size > SMALL_CASE_MAX) return [];
   const count = padding(context, 'other records of a key', MANY);
   const turn = TRANSACTIONS.get(context) ?? 0;
   TRANSACTIONS.set(context, turn + 1);

@@ -1,6 +1,6 @@
 import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { withPadding } from '#grader/parts/scenarios/mvcc/padded-runs';
+import { allPadded } from '#grader/parts/scenarios/padded-tests';
 
 import { commitAllOrNothing, commitRefused, commitRepeated, commitWrites } from './commits';
 import { concurrentCommits } from './concurrent-commits';
@@ -40,4 +40,4 @@ const TESTS = checkDetailsOnlyIn(STRICT, [
 ]);
 
 // The races of `concurrentRequests` have their own padding.
-export const tests: readonly GradedTest[] = withPadding(TESTS, [concurrentRequests, transfers]);
+export const tests: readonly GradedTest[] = allPadded(TESTS, [concurrentRequests, transfers]);

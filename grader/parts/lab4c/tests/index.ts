@@ -1,6 +1,6 @@
 import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { withPadding } from '#grader/parts/scenarios/mvcc/padded-runs';
+import { allPadded } from '#grader/parts/scenarios/padded-tests';
 
 import { committedStays } from './committed-stays';
 import { endedTransaction } from './ended-transaction';
@@ -56,7 +56,7 @@ const TESTS = checkDetailsOnlyIn(STRICT, [
 ]);
 
 // The races of `concurrentRecovery` have their own padding.
-export const tests: readonly GradedTest[] = withPadding(TESTS, [
+export const tests: readonly GradedTest[] = allPadded(TESTS, [
   concurrentRecovery,
   exploredTransactions,
   concurrentTransactions,

@@ -1,7 +1,7 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import type { FreeRun } from '#grader/catalogue/free-run-size';
 import { runRaftNodes } from '#grader/parts/scenarios/free-run/raft-nodes';
-import { withPadding } from '#grader/parts/scenarios/raft/long-queue';
+import { withRaftPadding } from '#grader/parts/scenarios/raft/long-queue';
 
 import { answering } from './answering';
 import { asking } from './asking';
@@ -16,7 +16,7 @@ import { simulatedReturn } from './simulated-return';
 import { simulatedPreVote } from './simulation';
 import { transferring } from './transferring';
 
-export const tests: readonly GradedTest[] = withPadding([
+export const tests: readonly GradedTest[] = withRaftPadding([
   answering,
   asking,
   counting,

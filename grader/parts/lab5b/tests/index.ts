@@ -1,5 +1,5 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { withPadding } from '#grader/parts/scenarios/raft/long-queue';
+import { withRaftPadding } from '#grader/parts/scenarios/raft/long-queue';
 
 import { clockDrift } from './clock-drift';
 import { followers } from './followers';
@@ -13,7 +13,7 @@ import { simulatedReads } from './simulated-reads';
 import { linearizableReads, readsWithoutWrites } from './stores';
 import { transferring } from './transferring';
 
-export const tests: readonly GradedTest[] = withPadding([
+export const tests: readonly GradedTest[] = withRaftPadding([
   rounds,
   sharing,
   newLeader,

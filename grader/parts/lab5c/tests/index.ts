@@ -1,7 +1,7 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import type { FreeRun } from '#grader/catalogue/free-run-size';
 import { runRaftNodes } from '#grader/parts/scenarios/free-run/raft-nodes';
-import { withPadding } from '#grader/parts/scenarios/raft/long-queue';
+import { withRaftPadding } from '#grader/parts/scenarios/raft/long-queue';
 
 import { changingConfigurations } from './changing-configurations';
 import { commonMajorities } from './common-majorities';
@@ -17,7 +17,7 @@ import { replacing } from './replacing';
 import { restoring } from './restoring';
 import { simulatedJoint } from './simulation';
 
-export const tests: readonly GradedTest[] = withPadding([
+export const tests: readonly GradedTest[] = withRaftPadding([
   // Pure functions.
   majorities,
   changingConfigurations,

@@ -1,5 +1,5 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { listPadding } from '#grader/parts/scenarios/list-padding';
+import { padded } from '#grader/parts/scenarios/padded-tests';
 
 import { deletes, inserts, updates } from './changes';
 import { concurrentDuplicates, crashes } from './concurrent-tables';
@@ -10,15 +10,15 @@ import { storedRows } from './stored-rows';
 
 export const tests: readonly GradedTest[] = [
   numbersInKeys,
-  listPadding(textsInKeys),
+  padded(textsInKeys),
   datesInKeys,
-  listPadding(columnsInKeys),
+  padded(columnsInKeys),
   storedRows,
-  listPadding(indexEntries),
-  listPadding(inserts),
-  listPadding(deletes),
-  listPadding(updates),
-  listPadding(failedReads),
+  padded(indexEntries),
+  padded(inserts),
+  padded(deletes),
+  padded(updates),
+  padded(failedReads),
   randomChanges,
   concurrentDuplicates,
   crashes,

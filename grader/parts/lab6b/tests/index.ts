@@ -1,5 +1,5 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { listPadding } from '#grader/parts/scenarios/list-padding';
+import { padded } from '#grader/parts/scenarios/padded-tests';
 
 import { backfilledRows, rowsThatChange } from './backfill';
 import { deadOwner, returningOwner } from './dead-owner';
@@ -16,16 +16,16 @@ import { waitingForNodes } from './waiting-for-nodes';
 
 export const tests: readonly GradedTest[] = [
   orderOfStates,
-  listPadding(entryChanges),
+  padded(entryChanges),
   waitingForNodes,
   backfilledRows,
   rowsThatChange,
-  listPadding(jobSteps),
+  padded(jobSteps),
   slowNode,
   slowTransactions,
   uniqueIndex,
   droppedIndex,
-  listPadding(deadOwner),
+  padded(deadOwner),
   returningOwner,
   simulatedChanges,
   everything,

@@ -1,5 +1,5 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
-import { listPadding } from '#grader/parts/scenarios/list-padding';
+import { padded } from '#grader/parts/scenarios/padded-tests';
 
 import { copiedOnce, copies } from './copying';
 import { errors } from './errors';
@@ -13,12 +13,12 @@ export const tests: readonly GradedTest[] = [
   laterChanges,
   fewReads,
   oldestLock,
-  listPadding(meanwhile),
-  listPadding(errors),
+  padded(meanwhile),
+  padded(errors),
   oneOrder,
-  listPadding(ranges),
+  padded(ranges),
   copiedOnce,
-  listPadding(copies),
+  padded(copies),
   twoPhases,
   earlyCommits,
   changedRegions,

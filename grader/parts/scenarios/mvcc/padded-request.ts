@@ -11,7 +11,7 @@ import { indented } from '#grader/parts/scenarios/describe';
 import { isSameWrite } from '#harness/checkers/store/compare-data';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, padding } from '#harness/scenario/padding';
+import { MANY, hasPadding, padding } from '#harness/scenario/padding';
 import { copyMessage } from '#harness/simulation/network/copy-message';
 import { RunningHash } from '#harness/trace/hash';
 import type { Property } from '#harness/verdict/property';
@@ -28,7 +28,6 @@ import { compareDisks } from './compare-records';
 import { type OtherKey, type PaddingPlan, mutationOf, otherKeysOf, prefixesOf } from './other-keys';
 import { paddedHistory } from './padded-history';
 import { type EntryRun, paddedReader, valueIn } from './padded-reader';
-import { padsEachCase } from './padded-runs';
 import { REQUEST_KEYS } from './real-sizes';
 import { type AnyFields, nextLayout, situationOf, timestampOf } from './situations';
 import { type RequestName, describeRequest } from './transaction-requests';
@@ -55,7 +54,7 @@ type Pad = (name: RequestName, request: AnyFields, region?: Region, turn?: numbe
 export function requestPadder(context: ScenarioContext, disk: () => MemTree): Pad {
   let serial = 0;
   return (name, request, region, fixed) => {
-    if (fixed === undefined && !padsEachCase(context)) return undefined;
+    if (fixed === undefined && !hasPadding(context)) return undefined;
     const situation = situationOf(name, copyMessage(request, new RunningHash()), disk());
     const layout =
       situation && (fixed === undefined ? nextLayout(context, situation) : { turn: fixed, hasOtherKeys: true });

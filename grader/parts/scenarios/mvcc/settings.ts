@@ -2,12 +2,12 @@
 import { CLUSTER_INPUTS, KEY_PREFIX, VALUE_PREFIX, withPrefix } from '#grader/parts/scenarios/settings';
 import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { hasPadding } from '#harness/scenario/padding';
 import type { Setting } from '#harness/scenario/settings';
 import { concatBytes } from '#kit/bytes';
 import { composeTimestamp } from '#kit/timestamp';
 
 import { ROOMY_STEP } from './padded-history';
-import { padsEachCase } from './padded-runs';
 
 const BINARY_DATA: Setting<boolean> = {
   name: 'binaryData',
@@ -65,7 +65,7 @@ export class RunData {
 
   /** The distance between consecutive timestamps of a random test. With padding, many records fit between them. */
   get step(): bigint {
-    return padsEachCase(this.context) ? ROOMY_STEP : 1n;
+    return hasPadding(this.context) ? ROOMY_STEP : 1n;
   }
 
   ttlMs(units = 3): number {

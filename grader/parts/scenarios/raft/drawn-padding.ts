@@ -5,7 +5,7 @@
 import { type TestCase, testCase } from '#grader/catalogue/test-case';
 import { type Draws, drawnRuns } from '#grader/parts/scenarios/draws';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, PADDING, PADDING_MAX, padding } from '#harness/scenario/padding';
+import { MANY, PADDING, hasLargest, padding } from '#harness/scenario/padding';
 import { purpose } from '#harness/simulation/choices/choices';
 import { makeEntry } from '#kit/raft/message';
 import type { Entry } from '#kit/wire/raft';
@@ -16,8 +16,8 @@ import { patternedBytes } from './extremes';
 const DATA_BYTES = [0, 1, 40, 900, 4_000];
 
 /**
- * A case with random inputs that are often large. It runs only in the seed with the largest padding, and
- * each of its runs is a part.
+ * A case with random inputs that are often large. It runs only in the seed with the largest padding, and each of its
+ * runs is a part.
  */
 export function largeRunsCase(
   title: string,
@@ -26,12 +26,7 @@ export function largeRunsCase(
 ): TestCase {
   const inputs = purpose(`large runs: ${run.name}`);
   const largeRuns = async (context: ScenarioContext): Promise<void> => {
-    const amount = context.setting(PADDING);
-    if (amount === 0) return;
-    // Shrinking selects one part, and then lowers the padding. We notice that because it skips this empty part.
-    let isShrunk = true;
-    await context.part(() => void (isShrunk = false));
-    if (isShrunk || amount === PADDING_MAX) await drawnRuns(context, inputs, runs, (draws) => run(context, draws));
+    if (hasLargest(context, PADDING)) await drawnRuns(context, inputs, runs, (draws) => run(context, draws));
   };
   return testCase(title, largeRuns, { isPart: false });
 }

@@ -4,6 +4,7 @@
  */
 import type { RaftNode } from '#cluster/raft-node';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { padded } from '#grader/parts/scenarios/padded-tests';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { PADDING } from '#harness/scenario/padding';
@@ -41,10 +42,10 @@ const INPUTS = [
 ] as const;
 
 /** Lists the settings of the padding in each scripted test that has several seeds. */
-export function withPadding(tests: readonly GradedTest[]): readonly GradedTest[] {
+export function withRaftPadding(tests: readonly GradedTest[]): readonly GradedTest[] {
   return tests.map((test) => {
-    if (test.kind !== 'simulated' || test.method !== 'scripted' || test.seeds === 1) return test;
-    return { ...test, settings: [...(test.settings ?? []), PADDING, QUEUED_MESSAGES] };
+    const isScripted = test.kind === 'simulated' && test.method === 'scripted' && test.seeds > 1;
+    return isScripted ? padded(test, [PADDING, QUEUED_MESSAGES]) : test;
   });
 }
 

@@ -1,7 +1,5 @@
 /** The sizes that a store meets, and the writes that the tests of lab1 and lab2b put among padding. */
 import { storeConfigWithDefaults } from '#cluster/store/store-config';
-import type { ScenarioContext } from '#harness/scenario/context';
-import type { Setting } from '#harness/scenario/settings';
 import { above, among, paddingUpTo } from '#harness/scenario/padding';
 import { EMPTY_BYTES, bytesOf, concatBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
@@ -14,11 +12,6 @@ export const READY_PADDING = paddingUpTo(above(logEntriesLimit));
 
 /** A log can grow to twice its limit, and a compaction or a snapshot discards all of it. */
 export const LOG_PADDING = paddingUpTo(above(2 * logEntriesLimit));
-
-/** Whether this seed has the largest amount of a padding. A case of a fixed size runs only then, if it is expensive. */
-export function hasLargest(context: ScenarioContext, setting: Setting<number>): boolean {
-  return context.setting(setting) === setting.values[0];
-}
 
 /** The keys of the items that matter begin with the name of their place. The names are in ascending order. */
 export const PLACES = ['ahead', 'midway', 'trailing'] as const;
