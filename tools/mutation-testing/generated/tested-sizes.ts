@@ -3,7 +3,7 @@ import { EDITION } from '#grader/catalogue/course';
 import { settingsOf } from '#grader/catalogue/graded-test';
 import { testsOf } from '#grader/catalogue/suites';
 import { PREWRITE_KEYS, RESOLVED_LOCKS, SCANNED_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
-import { PADDING } from '#harness/scenario/padding';
+import { MANY, PADDING } from '#harness/scenario/padding';
 import { hashText } from '#harness/trace/hash';
 import { raftConfigWithDefaults } from '#kit/raft/config';
 import type { FamilyChange } from '#teach/mutation-operators/families';
@@ -30,11 +30,11 @@ const SHORTER_INPUTS: readonly (readonly [name: RegExp, size: number])[] = [
   [/^lab4c\/(?:kvScan|readInOnePass)-/, SCANNED_KEYS],
   [/^lab4c\/kvResolveLock-/, RESOLVED_LOCKS],
   // With more, the test or a plain solution would be too slow.
-  [/^lab2b\/\w+-(?:work|results)$/, 1_100],
-  [/^lab2c\/(?:answerProposalsUpTo|replaceData|deleteAll)-/, 1_100],
+  [/^lab2b\/\w+-(?:work|results)$/, MANY],
+  [/^lab2c\/(?:answerProposalsUpTo|replaceData|deleteAll)-/, MANY],
   [/^lab3c\/balanceRegion-(?:stores|\w+First)$/, 1_200],
   [/^lab3c\/(?:balanceRegion|candidates|handleRegionHeartbeat)-/, 4_200],
-  [/^lab5d\/\w+-(?:messages|loop)$/, 1_100],
+  [/^lab5d\/\w+-(?:messages|loop)$/, MANY],
   [/^lab6a\/\w+-(?:indexes|columns|columnIds)$/, 300],
   [/^lab6b\/backfillIndex-/, 550],
   [/^lab6c\/\w+-(?:spans|map)$/, 550],
