@@ -9,7 +9,7 @@ import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/sc
 import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, padding } from '#harness/scenario/padding';
+import { padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { Property } from '#harness/verdict/property';
 import { quantity } from '#kit/quantity';
@@ -46,7 +46,7 @@ export async function leadsSilentMember(context: ScenarioContext, checkQuorum: b
 
 /** The size of a backlog changes no timer. Its entries are not committed, or they are committed and not applied. */
 export async function leadsWithBacklog(context: ScenarioContext): Promise<void> {
-  const entries = new PaddedLog(context, 1).entries([1, 1]);
+  const entries = new PaddedLog(context, 1, { hasLargeEntries: true }).entries([1, 1]);
   for (const commit of [0, entries.length]) {
     const node = await startNode(context, 'quorum check', true, storageOfLog(entries, commit));
     const log = `Node 1 has ${entries.length} ${commit === 0 ? 'uncommitted' : 'unapplied'} entries`;
@@ -62,10 +62,10 @@ export async function leadsWithBacklog(context: ScenarioContext): Promise<void> 
 function lead(node: ScriptedNode, ticks: number, responding: readonly number[]): void {
   const { term } = node.status;
   const who = responding.length > 0 ? `only node ${responding[0]}` : 'no node';
-  for (let elapsed = HEARTBEAT_TICKS; elapsed <= ticks; elapsed += HEARTBEAT_TICKS) {
+  node.repeat(Math.floor(ticks / HEARTBEAT_TICKS), (intervals) => {
     node.tick(HEARTBEAT_TICKS);
     const sent = node.node.takeMessages();
-    const when = (): string => `For ${elapsed} ticks, ${who} has responded to node 1`;
+    const when = (): string => `For ${intervals * HEARTBEAT_TICKS} ticks, ${who} has responded to node 1`;
     const { role } = node.node.inspect();
     check(role === 'leader', 'quorum check', () => `${when()}. Expected it to stay the leader, found a ${role}.`);
     const skipped = [2, 3].find((id) => !isSent(sent, MessageType.MsgHeartbeat, id));
@@ -75,36 +75,36 @@ function lead(node: ScriptedNode, ticks: number, responding: readonly number[]):
       () => `${when()}. Expected a heartbeat to node ${skipped} in the last ${HEARTBEAT_TICKS} ticks, found none.`,
     );
     for (const from of responding) node.step(MessageType.MsgHeartbeatResponse, from, { term });
-  }
+  });
 }
 
 export async function followsForLong(context: ScenarioContext): Promise<void> {
   const node = await startNode(context, 'heartbeats');
-  const heartbeats = 1 + padding(context, 'more heartbeats', MANY);
-  for (let count = 1; count <= heartbeats; count++) {
+  const heartbeats = 1 + padding(context, 'more heartbeats');
+  node.repeat(heartbeats, (count) => {
     node.tick(1);
     node.step(MessageType.MsgHeartbeat, 2, { term: 2 });
     const isAnswered = isSent(node.node.takeMessages(), MessageType.MsgHeartbeatResponse, 2);
     check(isAnswered, 'heartbeats', () => `Expected a response to heartbeat ${count} of the same leader, found none.`);
-  }
+  });
   awaitElection(node, () => `A follower received ${quantity(heartbeats, 'heartbeat')}, and then no more`);
 }
 
 /** In every other election, both members reject the candidate. In the others, they do not respond. */
 export async function campaignsForLong(context: ScenarioContext): Promise<void> {
   const node = await startNode(context, 'elections');
-  const elections = Math.ceil(padding(context, 'ticks without a leader') / ELECTION_TICKS);
-  for (let failed = 0; failed < elections; failed++) {
-    awaitElection(node, () => `Node 1 has started ${quantity(failed, 'election')} without success`);
-    if (failed % 2 === 0) continue;
+  const elections = padding(context, 'failed elections');
+  node.repeat(elections, (count) => {
+    awaitElection(node, () => `Node 1 has started ${quantity(count - 1, 'election')} without success`);
+    if (count % 2 === 1) return;
     for (const from of [2, 3]) node.answer(MessageType.MsgRequestVoteResponse, from, { reject: true });
-  }
+  });
   node.win();
   node.expectStatus({ role: 'leader' }, `After ${quantity(elections, 'failed election')}, node 1 received all votes`);
 }
 
 /** Ticks node 1, whose timer has just restarted, until it asks both other members for their votes. */
-function awaitElection(node: ScriptedNode, when: () => string): void {
+export function awaitElection(node: ScriptedNode, when: () => string): void {
   const state = node.node.inspect();
   const { term } = state;
   let ticks = 0;
@@ -133,11 +133,10 @@ export async function votesForLong(context: ScenarioContext): Promise<void> {
     node.step(MessageType.MsgRequestVote, from, { term, index: 2, logTerm: 1 });
     return node.node.takeMessages().some(({ reject }) => !reject);
   };
-  const elections = 1 + padding(context, 'more elections', MANY);
-  for (let count = 0; count < elections; count++) {
-    const term = 2 + count;
-    const when = (): string => `Node 1 has voted in ${quantity(count, 'earlier term')}. Expected in term ${term}`;
+  node.repeat(1 + padding(context, 'more elections'), (count) => {
+    const term = 1 + count;
+    const when = (): string => `Node 1 has voted in ${quantity(count - 1, 'earlier term')}. Expected in term ${term}`;
     check(grants(2, term), 'votes', () => `${when()} its vote for node 2, found none.`);
     check(!grants(3, term), 'votes', () => `${when()} only one vote, found a second one for node 3.`, alwaysUnsafe);
-  }
+  });
 }

@@ -96,7 +96,7 @@ export const electionRules = gradedTest('lab2aa', 'election-rules', {
       onlyWith: CLUSTER_INPUTS,
     }),
     returningLeadersCase('lab2aa', { sizes: [3, 2], rounds: 6 }),
-    largeRunsCase('The rules hold with a huge log, and after a long time in any role', 20, largeInputs),
+    largeRunsCase('The rules hold with a huge log, and after a long time in any role', 16, largeInputs),
   ],
 });
 

@@ -19,7 +19,7 @@ import { FIVE_MEMBERS, type NodeSituation, enter } from '#grader/parts/scenarios
 import { forgetsVote } from '#harness/checkers/raft/harm';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, padding } from '#harness/scenario/padding';
+import { padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import { quantity } from '#kit/quantity';
 import { describeMessage, makeMessage } from '#kit/raft/message';
@@ -95,18 +95,17 @@ export async function rejectsEveryTime(context: ScenarioContext, situation: Node
   const current = { from: 3, to: 1, term: node.status.term };
   const old = { ...current, term: current.term - 1 };
   const requests = [heartbeat(old), appendMessage(old, LAST_ENTRY), voteRequest(old), voteRequest(current, BEHIND)];
-  const repetitions = padding(context, 'repetitions', MANY);
-  for (let time = 0; time < repetitions; time++) {
+  node.repeat(padding(context, 'repetitions'), (count) => {
     for (const request of requests) node.node.step(request);
     const found = node.node.takeMessages().length;
     check(
       found >= requests.length,
       'terms',
       () =>
-        `Node 1, ${situation.who}, has rejected the same ${requests.length} requests ${quantity(time, 'time')}. ` +
+        `Node 1, ${situation.who}, has rejected the same ${requests.length} requests ${quantity(count - 1, 'time')}. ` +
         `Expected a response to each of them again, found ${quantity(found, 'response')}.`,
     );
-  }
+  });
   for (const request of requests) deliver(node, request, situation, 'terms');
   deliver(node, voteRequest({ ...current, term: current.term + 1 }, LAST_ENTRY), situation, 'votes');
 }

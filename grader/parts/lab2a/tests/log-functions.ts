@@ -192,7 +192,7 @@ class LogCalls {
       const data = new Uint8Array(this.draw(6)).fill(this.draw(256));
       return drawnEntry(this.context, { index: first + extra + i, term }, data);
     });
-    return copyEntries(fillers).concat(others);
+    return fillers.concat(others);
   }
 
   private append(): void {

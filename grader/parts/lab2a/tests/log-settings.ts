@@ -45,6 +45,11 @@ export function storageAfter({ index, term }: Position): MemoryRaftStorage {
 
 const TINY_DATA = ['', 'a', 'b', 'cd', 'e'].map((text) => bytesOf(text));
 
+/** Whether these are the data of a `tinyEntry`. */
+export function isTiny(data: Uint8Array): boolean {
+  return TINY_DATA.includes(data);
+}
+
 const ENTRY_TYPES = [EntryType.EntryNormal, EntryType.EntryConfChange, EntryType.EntryConfChangeV2];
 
 /** An entry with the run's types and prefix. Its type depends on its position, so all copies of an entry agree. */

@@ -8,7 +8,7 @@ import { ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
 import { ScriptedMember } from '#grader/parts/scenarios/raft/scripted-member';
 import { equalValues } from '#harness/checkers/difference';
 
-import type { Position } from './log-settings';
+import { type Position, isTiny } from './log-settings';
 
 /** More than enough heartbeats to send any log of a test. */
 const HEARTBEATS_MAX = 60;
@@ -82,7 +82,7 @@ export function printPositions(entries: readonly Entry[]): string {
 /** Like `equalValues`, but fast enough for a long log after each input. */
 export function isSameEntry(one: Entry, other: Entry | undefined): boolean {
   if (other === undefined || one.index !== other.index || one.term !== other.term) return false;
-  return one.entryType === other.entryType && equalValues(one.data, other.data);
+  return one.entryType === other.entryType && (one.data === other.data || equalValues(one.data, other.data));
 }
 
 export function areSameEntries(found: readonly Entry[] | undefined, expected: readonly Entry[]): boolean {
@@ -91,9 +91,9 @@ export function areSameEntries(found: readonly Entry[] | undefined, expected: re
   );
 }
 
-/** Copies the entries and their data, so that a solution cannot change what a test expects. */
+/** Copies the entries, so that a solution cannot change what a test expects. Only the padding shares its data. */
 export function copyEntries(entries: readonly Entry[]): Entry[] {
-  return entries.map((entry) => ({ ...entry, data: copyBytes(entry.data) }));
+  return entries.map((entry) => ({ ...entry, data: isTiny(entry.data) ? entry.data : copyBytes(entry.data) }));
 }
 
 /** Checks that two logs are equal. */

@@ -8,7 +8,7 @@ import { makeEntry } from '#kit/raft/message';
 import type { Ready } from '#kit/raft/ready';
 import type { Entry, HardState } from '#kit/wire/raft';
 
-import { printPositions } from './read-log';
+import { areSameEntries, printPositions } from './read-log';
 
 export const READY = 'ready';
 
@@ -48,6 +48,7 @@ export function expectEntries(
   property: Property = READY,
   about?: DescribeSubject,
 ): void {
+  if (areSameEntries(actual, expected)) return;
   checkSame(actual, expected, property, {
     print: printPositions,
     message: (wanted, found) => `${what}: expected entries ${wanted}, found ${found}.`,

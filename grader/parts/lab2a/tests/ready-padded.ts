@@ -3,11 +3,11 @@
  * set the state directly, to a `PaddedLog`.
  */
 import { appendLimits } from '#grader/parts/scenarios/raft/election-settings';
-import { checkManyEntries, patternedBytes } from '#grader/parts/scenarios/raft/extremes';
+import { checkManyEntries, largeData } from '#grader/parts/scenarios/raft/extremes';
 import { PaddedLog, describeRuns } from '#grader/parts/scenarios/raft/padded-log';
 import { check, checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, padding } from '#harness/scenario/padding';
+import { padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { MAX_BATCH_BYTES } from '#kit/limits';
@@ -32,7 +32,7 @@ const KIB = 1_024;
  * of it is committed. So the padding is among the committed entries, the kept ones, the replaced ones, or the new ones.
  */
 export function handsOutPaddedLog(context: ScenarioContext, load: LoadFunctions, long: number): void {
-  const log = new PaddedLog(context, long, { hasLargeEntries: long === 1 });
+  const log = new PaddedLog(context, long, { hasLargeEntries: true });
   const state = newState(appendLimits(context));
   const { hasReady, ready, advance } = load(state);
   const written = log.entries([1, 1, 1]);
@@ -96,7 +96,7 @@ function expectMessages({ messages }: Ready, expected: readonly Message[], what:
 export function handsOutLargestEntries(context: ScenarioContext, load: LoadFunctions): void {
   const state = newState();
   const { ready } = load(state);
-  const data = new Uint8Array(KIB * padding(context, 'KiB of data', MAX_BATCH_BYTES / KIB));
+  const data = largeData(KIB * padding(context, 'KiB of data', MAX_BATCH_BYTES / KIB));
   const written = Array.from({ length: 9 }, (_, i) => makeEntry(1, i + 1, data));
   state.term = 1;
   state.log.entries = [...written];
@@ -113,7 +113,7 @@ export function replacesPaddedLog(context: ScenarioContext, load: LoadFunctions)
   Object.assign(state.log, { entries: [...written], committed: written.length });
   const first = ready(state);
   const index = written.length + 1;
-  const data = patternedBytes(KIB * padding(context, 'KiB of data', MAX_BATCH_BYTES / KIB));
+  const data = largeData(KIB * padding(context, 'KiB of data', MAX_BATCH_BYTES / KIB));
   receiveSnapshot(state, index, data);
   const following = new PaddedLog(context, index + 1).entries([1], index + 1);
   Object.assign(state.log, { entries: [...following], committed: following.at(-1)!.index });
@@ -141,7 +141,7 @@ export function replacesPaddedLog(context: ScenarioContext, load: LoadFunctions)
 export function handsOutEveryTime(context: ScenarioContext, load: LoadFunctions): void {
   const state = newState();
   const { hasReady, ready, advance } = load(state);
-  const readies = 1 + padding(context, 'more readies', MANY);
+  const readies = 1 + padding(context, 'more readies');
   state.term = 1;
   receiveSnapshot(state, 1, EMPTY_BYTES);
   for (let index = 1; index <= readies; index++) {

@@ -8,6 +8,7 @@ import { Draws } from '#grader/parts/scenarios/draws';
 import { drawPadding } from '#grader/parts/scenarios/raft/drawn-padding';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { padding } from '#harness/scenario/padding';
 import { purpose } from '#harness/simulation/choices/choices';
 import { describeHardState, describeInput } from '#harness/trace/describe-ready';
 import { appliesWrongEntry, forgetsVote, lacksEntry } from '#harness/checkers/raft/harm';
@@ -40,11 +41,15 @@ export async function randomReadies(context: ScenarioContext): Promise<void> {
   for (const _ of draws.steps('inputs', STEPS, STRIDE)) run.step();
 }
 
-/** As `randomReadies`, but any append may have many entries, and many responses may wait for one ready. */
+/**
+ * As `randomReadies`, but the first ready has a backlog of real size. Any later append may have many entries, and many
+ * responses may wait for one ready.
+ */
 export async function largeReadies(context: ScenarioContext, draws: Draws): Promise<void> {
   const run = new ReadyRun(context, draws, await loadCode(context));
   run.isLarge = true;
-  for (const _ of draws.steps('inputs', STEPS / 2, STRIDE)) {
+  run.takeBacklog();
+  for (const _ of draws.steps('inputs', STEPS / 3, STRIDE)) {
     if (draws.oneIn(12)) run.voteInOwnTerm();
     else run.step();
   }
@@ -107,6 +112,20 @@ class ReadyRun {
     else this.advance(this.handedOut);
   }
 
+  /** The follower catches up within one ready. Before `advance`, a new leader often replaces the end of its log. */
+  takeBacklog(): void {
+    const { draws, model } = this;
+    const [after, term] = [model.lastIndex, this.node.status.term + 1];
+    const length = 1 + padding(this.context, 'entries of a backlog');
+    this.leaderTerm = term;
+    this.sendAppend(
+      after,
+      Array.from({ length }, (_, i) => tinyEntry({ index: after + 1 + i, term })),
+    );
+    this.takeReady();
+    if (!draws.oneIn(4)) this.newLeader(Math.max(model.commit, model.lastIndex - draws.oneOf([1, 5, 500])));
+  }
+
   /** Sends new entries to the follower, or a duplicate of an earlier append. */
   private append(): void {
     const { term } = this.node.status;
@@ -141,10 +160,8 @@ class ReadyRun {
   }
 
   /** A leader of a later term replaces some or all of the uncommitted entries. */
-  private newLeader(): void {
-    const { lastIndex, commit } = this.model;
+  private newLeader(after = this.draws.between(this.model.commit, this.model.lastIndex)): void {
     this.leaderTerm = Math.max(this.leaderTerm, this.node.status.term) + 1;
-    const after = this.draws.between(commit, lastIndex);
     this.sendAppend(after, this.entries(after + 1, this.draws.between(1, 3)));
   }
 

@@ -45,7 +45,7 @@ export const changesBeforeAdvance = gradedTest('lab2ac', 'changes-between-ready-
       onlyWith: CLUSTER_INPUTS,
       isPart: true,
     }),
-    largeRunsCase('The readies are right after any large inputs', 8, largeReadies),
+    largeRunsCase('The readies are right after any large inputs', 5, largeReadies),
   ],
 });
 

@@ -20,6 +20,7 @@ import { ELECTION_TICKS, HEARTBEAT_TICKS, ScriptedGroup } from '#grader/parts/sc
 
 import { hasRestartedTimer } from './election-ticks';
 import { receivesPaddedLogs } from './replication-huge-log';
+import { commitsForLong } from './replication-long-failures';
 import { appendsCongruentEntries } from './congruent-numbers';
 
 const PROPERTY = 'commit';
@@ -44,6 +45,9 @@ export const commitBounds = gradedTest('lab2ab', 'commit-bounds', {
     testCase('With any commit index, a heartbeat names the leader and restarts the timer', followsHeartbeat, {
       each: [1, 2, 4],
       onlyWith: CLUSTER_INPUTS,
+    }),
+    testCase('A follower notices the death of a leader that has committed for a long time', commitsForLong, {
+      onlyWith: PADDING,
     }),
   ],
 });

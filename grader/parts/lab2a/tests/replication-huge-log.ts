@@ -80,9 +80,6 @@ function receive(node: ScriptedNode, log: PaddedLog, { term, after, terms, commi
 /** Node 2 acknowledges after this many proposals, before the limit of appends in flight is reached. */
 const PROPOSALS_PER_RESPONSE = 20;
 
-/** A proposal that is sent and committed costs more time. These are enough to reach the largest entry. */
-const ANSWERED_PROPOSALS_MAX = 4_500;
-
 /**
  * Node 3 is silent during all proposals, and then catches up.
  * @param hasMajority whether node 2 responds. If not, no proposal is committed until node 3 returns
@@ -92,17 +89,18 @@ export async function proposesPaddedLog(context: ScenarioContext, hasMajority: b
   node.win();
   for (const id of [2, 3]) node.acknowledge(id, 1);
   node.node.takeMessages();
-  const log = new PaddedLog(context, 2, { hasLargeEntries: hasMajority, hasChanges: false });
-  const proposed = log.entries([node.status.term], 2).slice(0, hasMajority ? ANSWERED_PROPOSALS_MAX : undefined);
+  const log = new PaddedLog(context, 2, { hasLargeEntries: true, hasChanges: false });
+  const proposed = log.entries([node.status.term], 2);
   const last = proposed.at(-1)!.index;
   const sent: Entry[] = [];
-  for (const { index, data } of proposed) {
+  node.repeat(proposed.length, (count) => {
+    const { index, data } = proposed[count - 1]!;
     node.node.propose(data);
-    if (index % PROPOSALS_PER_RESPONSE !== 0 && index !== last) continue;
+    if (index % PROPOSALS_PER_RESPONSE !== 0 && index !== last) return;
     node.tick(1);
     for (const { entries } of takeAppends(node, 2)) sent.push(...entries);
     if (hasMajority) node.acknowledge(2, index);
-  }
+  });
   const what = `A leader received ${quantity(proposed.length, 'proposal')}`;
   checkManyEntries(node.node.inspect().log.entries.slice(1), proposed, 'proposals', `${what}. Its log after the no-op`);
   if (hasMajority) checkManyEntries(sent, proposed, 'appends', `${what}, and node 2 responded. Its appends to node 2`);

@@ -2,20 +2,23 @@
  * Goal: neither a leader nor a follower ever gives up. Method: the same failure happens again and again to one node
  * among fake members. Then it ends, and replication must continue.
  */
+import { storageOfLog } from '#grader/parts/scenarios/raft/extremes';
 import { entriesOf } from '#grader/parts/scenarios/raft/fake-messages';
+import { PaddedLog } from '#grader/parts/scenarios/raft/padded-log';
 import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, padding } from '#harness/scenario/padding';
+import { padding } from '#harness/scenario/padding';
 import { quantity } from '#kit/quantity';
 import { MessageType } from '#kit/wire/raft';
 
+import { awaitElection } from './election-long-failures';
 import { catchUp, takeAppends } from './fake-follower';
 
 const PROPERTY = 'pipelining';
 
-/** With one append per heartbeat, a real store needs more than seven minutes to lose so many. */
-const LOST_APPENDS_MAX = 4_400;
+/** Each loss makes the log longer, and plain code copies or searches the log several times per loss. */
+const LOSSES_MAX = 4_400;
 
 /** @param isProbing whether node 2 has not even acknowledged the no-op */
 export async function resendsForLong(context: ScenarioContext, isProbing: boolean): Promise<void> {
@@ -24,8 +27,8 @@ export async function resendsForLong(context: ScenarioContext, isProbing: boolea
   if (!isProbing) node.acknowledge(2, 1);
   node.propose('x');
   const { term } = node.status;
-  const lost = padding(context, 'lost appends', LOST_APPENDS_MAX);
-  for (let count = 1; count <= lost; count++) {
+  const lost = padding(context, 'lost appends');
+  node.repeat(lost, (count) => {
     node.tick(1);
     node.node.takeMessages();
     node.step(MessageType.MsgHeartbeatResponse, 2, { term });
@@ -35,7 +38,7 @@ export async function resendsForLong(context: ScenarioContext, isProbing: boolea
       () =>
         `All appends to node 2 are lost. Expected another one after its response to heartbeat ${count}, found none.`,
     );
-  }
+  });
   catchUp(node, { id: 2, match: isProbing ? 0 : 1 });
   node.expectStatus({ commit: 2 }, `${quantity(lost, 'append')} to node 2 got lost, and then no more`);
 }
@@ -45,13 +48,13 @@ export async function recoversEveryTime(context: ScenarioContext): Promise<void>
   const node = await ScriptedNode.start(context, { property: PROPERTY });
   node.win();
   node.acknowledge(2, 1);
-  const losses = padding(context, 'losses', MANY);
-  for (let match = 1; match <= losses; match++) {
+  const losses = padding(context, 'losses', LOSSES_MAX);
+  node.repeat(losses, (match) => {
     node.propose('lost');
     node.node.takeMessages();
     catchUp(node, { id: 2, match });
     node.expectStatus({ commit: match + 1 }, `Node 2 missed an append, and then responded again (loss ${match})`);
-  }
+  });
   node.node.takeMessages();
   for (const text of ['a', 'b']) node.propose(text);
   const sent = takeAppends(node, 2).flatMap(({ entries }) => entries).length;
@@ -62,8 +65,8 @@ export async function recoversEveryTime(context: ScenarioContext): Promise<void>
 /** The rejections are lost, so the leader repeats its probe at every tick. */
 export async function rejectsForLong(context: ScenarioContext): Promise<void> {
   const node = await ScriptedNode.start(context, { property: 'appends' });
-  const probes = padding(context, 'rejected appends', MANY);
-  for (let count = 1; count <= probes; count++) {
+  const probes = padding(context, 'rejected appends');
+  node.repeat(probes, (count) => {
     node.tick(1);
     node.append(1, [1, 1], []);
     const [first] = node.node.takeMessages();
@@ -72,8 +75,25 @@ export async function rejectsForLong(context: ScenarioContext): Promise<void> {
       'appends',
       () => `An empty follower gets the same append after 1@1 at every tick. Expected rejection ${count}, found none.`,
     );
-  }
+  });
   node.append(1, [0, 0], entriesOf([1]), 1);
   const what = `A follower rejected ${quantity(probes, 'append')}, and then received 1@1 with commit index 1`;
   node.expectStatus({ lastIndex: 1, commit: 1 }, what);
+}
+
+/** Each message of the leader commits one more entry. However long that has worked, the timeout stays the same. */
+export async function commitsForLong(context: ScenarioContext): Promise<void> {
+  const entries = new PaddedLog(context, 1).entries([1]);
+  for (const msgType of [MessageType.MsgHeartbeat, MessageType.MsgAppend]) {
+    const node = await ScriptedNode.start(context, { storage: storageOfLog(entries), property: 'commit' });
+    const previous = msgType === MessageType.MsgAppend ? { index: entries.length, logTerm: 1 } : {};
+    node.repeat(entries.length, (commit) => {
+      node.tick(1);
+      node.step(msgType, 2, { term: 1, commit, ...previous });
+      node.node.takeMessages();
+    });
+    const what = `Each of ${quantity(entries.length, 'message')} of the leader committed one more entry`;
+    node.expectStatus({ role: 'follower', commit: entries.length }, what);
+    awaitElection(node, () => `${what}. Then the leader died`);
+  }
 }

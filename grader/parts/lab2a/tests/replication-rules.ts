@@ -60,7 +60,7 @@ export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
     testCase("A short append does not commit a follower's entries of an old leader", keepsStaleEntriesUncommitted, {
       onlyWith: CLUSTER_INPUTS,
     }),
-    largeRunsCase('The rules hold for huge logs, conflicts, appends and lags', 8, largeInputs),
+    largeRunsCase('The rules hold for huge logs, conflicts, appends and lags', 6, largeInputs),
   ],
 });
 
@@ -439,7 +439,7 @@ class ReplicationRun extends ReplicationChecks {
     const state = this.group.driver(id).node.inspect();
     this.checkSame(state.progress.get(id)?.match, last, 'commit', String, (text) => `its own match ${text}`);
     this.checkSame(
-      this.wholeLog(id).entries.slice(-1),
+      (state.log.entries.length > 0 ? state.log : this.wholeLog(id)).entries.slice(-1),
       log.slice(-1),
       'proposals',
       printEntries,

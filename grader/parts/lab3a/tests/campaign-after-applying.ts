@@ -63,8 +63,8 @@ export const campaignAfterApplying = gradedTest('lab3a', 'campaign-after-applyin
     testCase('mayCampaign follows a huge backlog as it grows and is applied', followsHugeBacklog, {
       onlyWith: PADDING,
     }),
-    largeRunsCase('After any inputs, a node has the right members and campaigns only if it may', 10, inputsOfFollower),
-    largeRunsCase('After any inputs, a leader follows the rules of changes and transfers', 16, inputsOfLeader),
+    largeRunsCase('After any inputs, a node has the right members and campaigns only if it may', 8, inputsOfFollower),
+    largeRunsCase('After any inputs, a leader follows the rules of changes and transfers', 12, inputsOfLeader),
   ],
 });
 

@@ -17,7 +17,7 @@ import { expectAccepted, expectTimeoutNow } from './expectations';
 import { MemberNode } from './member-node';
 
 function paddedLog(context: ScenarioContext, long: number): PaddedLog {
-  return new PaddedLog(context, long, { hasChanges: false });
+  return new PaddedLog(context, long, { hasChanges: false, hasLargeEntries: true });
 }
 
 /** Of six entries, the first is applied and four are committed. `change` gives the index of the only change. */
@@ -33,8 +33,9 @@ const BACKLOGS: readonly { readonly long: number; readonly change: (log: PaddedL
 ];
 
 export async function findsChangeInHugeLog(context: ScenarioContext): Promise<void> {
+  const logs = new Map<number, PaddedLog>();
   for (const { long, change } of context.inputs.some('logs', BACKLOGS)) {
-    const log = paddedLog(context, long);
+    const log = logs.getOrInsertComputed(long, () => paddedLog(context, long));
     const [applied, commit, index] = [log.index(1), log.index(4), change(log)];
     const entries = log.entries([1, 1, 1, 1, 1, 1]).with(index - 1, changeEntry(1, index, addNode(4)));
     const storage = storageOfLog(entries, commit);
@@ -129,7 +130,8 @@ export async function transfersHugeLog(context: ScenarioContext): Promise<void> 
   check(isSent, 'leader transfer', () => `${what}. Expected an append to it at once, found none.`);
   node.tick(ELECTION_TICKS - 1);
   checkEqual(state.transferTarget, 2, 'end of a transfer', `${what}. Expected before the time limit as transferTarget`);
-  node.acknowledge(2, Math.ceil(lastIndex / 2));
+  // The target still lacks the largest entries.
+  node.acknowledge(2, Math.ceil(lastIndex / 4));
   node.tick(ELECTION_TICKS + 1);
   checkEqual(state.transferTarget, 0, 'end of a transfer', `${what}. Expected after two timeouts as transferTarget`);
   node.node.transferLeader(2);

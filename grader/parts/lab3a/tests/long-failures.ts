@@ -7,7 +7,7 @@ import { changeEntry } from '#grader/parts/scenarios/raft/drawn-storage';
 import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { check, checkEqual, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, padding } from '#harness/scenario/padding';
+import { padding } from '#harness/scenario/padding';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import { describeConfChange } from '#kit/raft/message';
@@ -26,7 +26,7 @@ export async function waitsForLong(context: ScenarioContext, isRemoved: boolean)
   node.receive(term, [changeEntry(term, index, isRemoved ? removeNode(1) : addNode(4))], index);
   if (isRemoved) node.settle();
   const ticks = padding(context, 'ticks');
-  node.tick(ticks);
+  node.repeat(ticks, () => node.tick(1));
   const what = `Node 1 ${isRemoved ? 'was removed' : 'has an unapplied change'}, and ${quantity(ticks, 'tick')} passed`;
   node.expectStatus({ role: 'follower', term }, what, () => ({ unsafe: node.status.role === 'candidate' }));
   node.answer(MessageType.MsgHeartbeat, 2);
@@ -44,12 +44,12 @@ export async function blocksForLong(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.lead(context, [1, 2, 3]);
   const index = node.proposeChange(addNode(4));
   const ticks = padding(context, 'ticks');
-  for (let tick = 0; tick < ticks; tick++) {
+  node.repeat(ticks, (tick) => {
     node.tick(1);
-    if (tick % 4 !== 0) continue;
+    if (tick % 4 !== 1) return;
     node.node.propose(EMPTY_BYTES);
     node.node.takeMessages();
-  }
+  });
   const what = `A change has been uncommitted for ${quantity(ticks, 'tick')}, with a proposal at every fourth`;
   const propose = (): number => node.proposeChange(removeNode(3));
   const attempts = 1 + padding(context, 'more attempts', CHANGES_MAX);
@@ -86,8 +86,8 @@ export async function ignoresForLong(context: ScenarioContext, isLeader: boolean
   const state = node.node.inspect();
   const { term } = state;
   const last = node.node.lastEntry();
-  const campaigns = padding(context, 'campaigns', MANY);
-  for (let count = 1; count <= campaigns; count++) {
+  const campaigns = padding(context, 'campaigns');
+  node.repeat(campaigns, (count) => {
     if (!isLeader) node.step(MessageType.MsgHeartbeat, 2, { term });
     node.node.takeMessages();
     node.step(MessageType.MsgRequestVote, 4, { term: term + count, ...last });
@@ -98,7 +98,7 @@ export async function ignoresForLong(context: ScenarioContext, isLeader: boolean
         `Node 1 has a working leader in term ${term}. Expected it to ignore vote request ${count} of a non-member, ` +
         `found term ${state.term} and ${quantity(state.messages.length, 'message')}.`,
     );
-  }
+  });
   if (isLeader) return;
   node.tick(ELECTION_TICKS);
   node.step(MessageType.MsgRequestVote, 4, { term: term + campaigns + 2, ...last });
@@ -110,10 +110,10 @@ export async function ignoresForLong(context: ScenarioContext, isLeader: boolean
 export async function transfersEveryTime(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.lead(context, [1, 2, 3]);
   const state = node.node.inspect();
-  const failures = padding(context, 'failed transfers', MANY);
-  for (let failed = 0; failed <= failures; failed++) {
-    const target = failed < failures ? 2 : 3;
-    const what = `After ${quantity(failed, 'failed transfer')}, one to node ${target} began`;
+  const failures = padding(context, 'failed transfers');
+  node.repeat(failures + 1, (count) => {
+    const target = count <= failures ? 2 : 3;
+    const what = `After ${quantity(count - 1, 'failed transfer')}, one to node ${target} began`;
     node.node.transferLeader(target);
     expectTimeoutNow(node, [target], what);
     let ticks = 0;
@@ -125,18 +125,17 @@ export async function transfersEveryTime(context: ScenarioContext): Promise<void
         `${what}. Expected it to last ${ELECTION_TICKS} to ${2 * ELECTION_TICKS} ticks, found transferTarget ` +
         `${state.transferTarget} after ${ticks}.`,
     );
-  }
+  });
 }
 
 /** Node 1 loses each election to node 2, which then hands the leadership to it again. */
 export async function campaignsEveryTime(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.found(context, [1, 2, 3], 'timeout now');
-  const transfers = padding(context, 'transfers', MANY);
-  for (let count = 1; count <= transfers; count++) {
+  node.repeat(padding(context, 'transfers'), (count) => {
     const term = node.status.term + 1;
     node.step(MessageType.MsgHeartbeat, 2, { term });
     node.step(MessageType.MsgTimeoutNow, 2, { term });
     node.expectStatus({ role: 'candidate', term: term + 1 }, `Node 1 received MsgTimeoutNow number ${count}`);
     node.node.takeMessages();
-  }
+  });
 }

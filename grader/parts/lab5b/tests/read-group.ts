@@ -120,8 +120,9 @@ export class ReadGroup extends ScriptedGroup {
    * the checks do not depend on that.
    */
   readAmongOthers(id: number, name: string, { context = bytesOf(name), largest }: CrowdOptions = {}): void {
+    // The contexts differ in their first bytes, so that a linear search is fast.
     const others = Array.from({ length: padding(this.context, 'other reads', largest) }, (_, i) =>
-      bytesOf(`${toHex(context)} ${i}`),
+      bytesOf(`${i % 97} ${i} ${toHex(context)}`),
     );
     const before = others.splice(0, others.length / 2);
     this.readOthers(id, name, before);

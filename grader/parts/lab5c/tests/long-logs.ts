@@ -3,21 +3,15 @@
  * one node among fake ones gets the hard cases of the other tests, with padding entries and ticks.
  */
 import { START } from '#grader/parts/scenarios/raft/changes';
-import {
-  appendResponse,
-  entriesOf,
-  heartbeat,
-  heartbeatResponse,
-  repeated,
-  vote,
-} from '#grader/parts/scenarios/raft/fake-messages';
+import { fillerEntries } from '#grader/parts/scenarios/raft/drawn-padding';
+import { appendResponse, heartbeat, heartbeatResponse, vote } from '#grader/parts/scenarios/raft/fake-messages';
 import { NodeAmongFakes } from '#grader/parts/scenarios/raft/node-among-fakes';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { check, checkAccepted } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { type Place, among, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
-import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
+import { bytesOf } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import { describeConfChangeV2, makeEntry } from '#kit/raft/message';
 import { ConfChangeTransition, ConfChangeV2, type ConfStateV2, type Entry, EntryType } from '#kit/wire/raft';
@@ -55,7 +49,7 @@ function appendMany(node: NodeAmongFakes): void {
   const count = padding(node.context, 'other entries');
   const { term, lastIndex } = node.status(1);
   node.onState(1, `${quantity(count, 'entry', 'entries')} are appended`, ({ log, progress }) => {
-    for (let i = 1; i <= count; i++) log.entries.push(makeEntry(term, lastIndex + i, EMPTY_BYTES));
+    for (const entry of fillerEntries(term, lastIndex + 1, count)) log.entries.push(entry);
     Object.assign(progress.get(1)!, { match: lastIndex + count, next: lastIndex + count + 1 });
   });
   node.propose(1, bytesOf('x'));
@@ -72,7 +66,7 @@ function acknowledge(node: NodeAmongFakes, from: number, index = node.status(1).
 export async function earlierTermsInLongLog(context: ScenarioContext): Promise<void> {
   const property = 'joint majorities';
   const count = 2 + padding(context, 'other entries');
-  const entries = Array.from({ length: count }, (_, i) => makeEntry(START.term, START.index + 1 + i, EMPTY_BYTES));
+  const entries = fillerEntries(START.term, START.index + 1, count);
   const node = await startLeader(context, { ...REPLACING, autoLeave: false }, entries);
   const lead = `Node 1 leads term ${node.state.term}. Its entries up to ${START.index + count} have term ${START.term}`;
   for (const index of [START.index + (count >> 1), START.index + count]) {
@@ -88,7 +82,7 @@ export async function earlierTermsInLongLog(context: ScenarioContext): Promise<v
 
 /** A committed change keeps a voter from campaigning, wherever it is among the entries that are not applied. */
 export async function changeInLongLog(context: ScenarioContext, place: Place): Promise<void> {
-  const others = entriesOf(repeated(START.term, padding(context, 'other entries')));
+  const others = fillerEntries(START.term, 0, padding(context, 'other entries'));
   const change = makeEntry(START.term, 0, ConfChangeV2.encode(changeOf(REPLACE)).finish(), EntryType.EntryConfChangeV2);
   const entries = among([change], others, place).map((entry, i) => ({ ...entry, index: START.index + 1 + i }));
   const { index } = entries.find(({ entryType }) => entryType !== EntryType.EntryNormal)!;

@@ -10,9 +10,9 @@ import { purpose } from '#harness/simulation/choices/choices';
 import { makeEntry } from '#kit/raft/message';
 import type { Entry } from '#kit/wire/raft';
 
-import { patternedBytes } from './extremes';
+import { largeData, patternedBytes } from './extremes';
 
-/** The sizes of the data of successive entries. `MANY` entries have more than 1 MiB. */
+/** The sizes of the data of successive entries. */
 const DATA_BYTES = [0, 1, 40, 900, 4_000];
 
 /**
@@ -50,7 +50,15 @@ export function drawPadding(context: ScenarioContext, draws: Draws, name: string
   return amount > 0 && draws.oneIn(oneIn) ? amount : 0;
 }
 
-/** Creates `count` ordinary entries from index `first` on. They share their data, so they cost little. */
+/** The data of the one large entry among `count` others. From 1,024 entries on, it has the largest possible size. */
+export function largeFiller(count: number): Uint8Array {
+  return largeData(count * 16 * 1_024);
+}
+
+/**
+ * Creates `count` ordinary entries from index `first` on, with a large one in the middle. They share their data, so
+ * they cost little.
+ */
 export function fillerEntries(term: number, first: number, count: number): Entry[] {
   if (count === 0) return [];
   const bytes = patternedBytes(DATA_BYTES.at(-1)!);
@@ -58,6 +66,7 @@ export function fillerEntries(term: number, first: number, count: number): Entry
   const entries: Entry[] = [];
   for (let index = first; index < first + count; index++)
     entries.push(makeEntry(term, index, data[index % data.length]));
+  entries[count >> 1]!.data = largeFiller(count);
   return entries;
 }
 

@@ -4,6 +4,7 @@ import { checkSame } from '#harness/scenario/check';
 import type { Setting } from '#harness/scenario/settings';
 import type { Property } from '#harness/verdict/property';
 import type { DescribeSubject } from '#harness/verdict/subject';
+import { MAX_BATCH_BYTES } from '#kit/limits';
 import { quantity } from '#kit/quantity';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import type { Entry } from '#kit/wire/raft';
@@ -34,6 +35,14 @@ export function patternedBytes(length: number): Uint8Array {
   for (let i = 0; i < Math.min(period, length); i++) bytes[i] = i + 1;
   for (let filled = period; filled < length; filled *= 2) bytes.copyWithin(filled, 0, filled);
   return bytes;
+}
+
+let largest: Uint8Array | undefined;
+
+/** The data of a large entry. All callers get views of one buffer, so they cost nothing. */
+export function largeData(length = MAX_BATCH_BYTES): Uint8Array {
+  largest ??= patternedBytes(MAX_BATCH_BYTES);
+  return length >= largest.length ? largest : largest.subarray(0, length);
 }
 
 /** The storage of a member of the group of nodes 1, 2 and 3, in the term of its last entry. */

@@ -1,11 +1,11 @@
 /**
  * A host that waits for its disk takes no messages, so the queue of its node can be long. No rule depends on that. The
- * drivers therefore give a node each input behind many old messages, which the test never sees.
+ * drivers therefore give a node each input behind many old messages, which the test never sees. The node may drop or
+ * reorder them, as the network could.
  */
 import type { RaftNode } from '#cluster/raft-node';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { padded } from '#grader/parts/scenarios/padded-tests';
-import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { PADDING } from '#harness/scenario/padding';
 import type { RaftNodeClass } from '#harness/scenario/raft/raft-driver';
@@ -66,6 +66,19 @@ export function withLongQueue(context: ScenarioContext, Node: RaftNodeClass): Ra
   return BusyNode;
 }
 
+/** The nodes that get their inputs without the old messages at the moment. */
+const unqueued = new WeakSet<RaftState>();
+
+/** Runs thousands of equal inputs without the old messages, because a solution may search its queue at each input. */
+export function withoutLongQueue(node: RaftNode, inputs: () => void): void {
+  unqueued.add(node.inspect());
+  try {
+    inputs();
+  } finally {
+    unqueued.delete(node.inspect());
+  }
+}
+
 class LongQueue {
   /** All inputs use the same array, so that their time does not depend on its length. */
   private messages: Message[] | undefined;
@@ -75,24 +88,20 @@ class LongQueue {
   during(state: RaftState, input: () => unknown): unknown {
     const { length } = this;
     // A node in term 0 has never sent a message.
-    if (state.term === 0 || state.messages.length > OWN_MESSAGES_MAX) return input();
+    if (state.term === 0 || state.messages.length > OWN_MESSAGES_MAX || unqueued.has(state)) return input();
     const old = this.messages?.[0] ?? vote({ from: state.config.id, to: REMOVED_NODE, term: state.term }, true);
-    this.messages ??= new Array<Message>(length).fill(old);
-    this.messages.push(...state.messages);
-    state.messages = this.messages;
+    const queue = (this.messages ??= new Array<Message>(length).fill(old));
+    queue.push(...state.messages);
+    state.messages = queue;
     try {
-      const result = input();
-      check(
-        state.messages[length - 1] === old,
-        'messages',
-        () =>
-          `Node ${state.config.id} handled an input while ${length} messages waited to be sent. ` +
-          'Expected that they stay at the start of `state.messages`, found that some are missing or have moved.',
-      );
-      return result;
+      return input();
     } finally {
-      state.messages = state.messages.slice(length);
-      this.messages.length = length;
+      const isInPlace = state.messages === queue && queue[0] === old && queue[length - 1] === old;
+      if (isInPlace && queue[length] !== old) state.messages = queue.splice(length);
+      else {
+        state.messages = state.messages.filter(({ to }) => to !== REMOVED_NODE);
+        this.messages = undefined;
+      }
     }
   }
 }

@@ -7,6 +7,7 @@ import { printDistinctly } from '#grader/parts/scenarios/awkward-data';
 import type { Draws } from '#grader/parts/scenarios/draws';
 import { checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { MANY, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import { fakeMessageCall } from '#harness/trace/describe-ready';
 import { copyBytes, toHex } from '#kit/bytes';
@@ -18,7 +19,7 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import type { CallNote } from '#harness/trace/facts';
 import { quantity } from '#kit/quantity';
 
-import { drawPadding } from './drawn-padding';
+import { drawPadding, largeFiller } from './drawn-padding';
 import { type Envelope, heartbeat, heartbeatResponse } from './fake-messages';
 import { ScriptedGroup, tickCall } from './scripted-group';
 import { type MemberConfig, ScriptedMember } from './scripted-member';
@@ -35,7 +36,10 @@ const LISTED_MAX = 16;
 const LEADER_WORK_MAX = 3_000_000;
 const FOLLOWER_WORK_MAX = 100_000;
 
-/** `MANY` proposals of this size have more than 1 MiB. */
+/** One of this many long phases has the whole padding, and the others have `MANY` repetitions. */
+const LONGEST_ONE_IN = 8;
+
+/** The size of each of many proposals, except for one large one. */
 const PROPOSAL_BYTES = 1_000;
 
 /**
@@ -126,9 +130,11 @@ export class NodeAmongFakes extends ScriptedGroup {
 
   /** In one of `oneIn` calls of a padded run, a leader gets many proposals. */
   proposeMany(draws: Draws, oneIn: number): void {
-    const count = this.drawRepetitions(draws, 'proposals', oneIn);
+    const count = Math.min(MANY, this.drawRepetitions(draws, 'proposals', oneIn));
     const data = new Uint8Array(count === 0 ? 0 : PROPOSAL_BYTES);
-    this.repeatUnheard(this.id, quantity(count, 'more proposal'), count, (node) => node.propose(data));
+    this.repeatUnheard(this.id, quantity(count, 'more proposal'), count, (node, i) =>
+      node.propose(i === count >> 1 ? largeFiller(count) : data),
+    );
   }
 
   /** In one of `oneIn` calls of a padded run, a leader stays in office for many ticks, but its messages are lost. */
@@ -162,7 +168,8 @@ export class NodeAmongFakes extends ScriptedGroup {
   private drawRepetitions(draws: Draws, name: string, oneIn = 1): number {
     const { role, log } = this.state;
     const affordable = Math.ceil((role === 'leader' ? LEADER_WORK_MAX : FOLLOWER_WORK_MAX) / log.entries.length);
-    return Math.min(affordable, drawPadding(this.context, draws, name, oneIn));
+    const many = drawPadding(this.context, draws, name, oneIn);
+    return Math.min(affordable, many > 0 && draws.oneIn(LONGEST_ONE_IN) ? padding(this.context, name) : many);
   }
 }
 

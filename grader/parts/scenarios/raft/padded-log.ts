@@ -6,7 +6,7 @@ import { MAX_BATCH_BYTES } from '#kit/limits';
 import { makeEntry } from '#kit/raft/message';
 import { type Entry, EntryType } from '#kit/wire/raft';
 
-import { patternedBytes } from './extremes';
+import { largeData, patternedBytes } from './extremes';
 
 const SMALL_BYTES = 1_000;
 
@@ -45,7 +45,6 @@ export class PaddedLog {
   private readonly extra: number;
   private readonly small: readonly Uint8Array[];
   private readonly runs = new Map<string, readonly Entry[]>();
-  private large: Uint8Array | undefined;
 
   constructor(
     context: ScenarioContext,
@@ -82,13 +81,8 @@ export class PaddedLog {
     const { hasLargeEntries = false, hasChanges = true } = this.options;
     const type = hasChanges && index % 7 === 0 ? EntryType.EntryConfChange : EntryType.EntryNormal;
     const size = hasLargeEntries ? LARGE_BYTES.get(index) : undefined;
-    const data = size === undefined ? this.small[(index + term) % PERIOD]! : this.largeData(size);
+    const data = size === undefined ? this.small[(index + term) % PERIOD]! : largeData(size);
     return makeEntry(term, index, data, type);
-  }
-
-  private largeData(size: number): Uint8Array {
-    this.large ??= patternedBytes(MAX_BATCH_BYTES);
-    return size === this.large.length ? this.large : this.large.subarray(0, size);
   }
 }
 

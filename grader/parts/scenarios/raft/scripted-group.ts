@@ -25,6 +25,7 @@ import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { ConfState, type Entry, type Message, MessageType, type Snapshot } from '#kit/wire/raft';
 import { type CallNote, type ResultNote, returns } from '#harness/trace/facts';
 
+import { withoutLongQueue } from './long-queue';
 import { type MemberConfig, ScriptedMember } from './scripted-member';
 
 /** The timeouts of a test that does not vary them. */
@@ -171,10 +172,12 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
 
   /** Like `repeat`, but the messages of the node are lost. */
   repeatUnheard(id: number, what: string, times: number, input: (node: RaftNode, i: number) => void): void {
-    this.repeat(id, what, times, (node, i) => {
-      input(node, i);
-      node.takeMessages();
-    });
+    withoutLongQueue(this.driver(id).node, () =>
+      this.repeat(id, what, times, (node, i) => {
+        input(node, i);
+        node.takeMessages();
+      }),
+    );
   }
 
   /** Works on a node's state directly, as a later part does, and completes the new messages as the host does. */

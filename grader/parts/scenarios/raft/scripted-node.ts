@@ -14,6 +14,7 @@ import type { MethodTexts } from '#harness/scenario/traced-calls';
 import type { StateNote } from '#harness/trace/vocabulary';
 import type { ModuleName, Modules } from '#harness/simulation/modules';
 import { bytesOf, printBytes } from '#kit/bytes';
+import { quantity } from '#kit/quantity';
 import { describeConfChange, makeMessage } from '#kit/raft/message';
 import type { RaftConfig } from '#kit/raft/config';
 import type { Ready } from '#kit/raft/ready';
@@ -22,7 +23,7 @@ import type { MemoryRaftStorage } from '#kit/raft/storage';
 import { type Entry, type Message, MessageType } from '#kit/wire/raft';
 import { type CallNote, returns } from '#harness/trace/facts';
 
-import { withLongQueue } from './long-queue';
+import { withLongQueue, withoutLongQueue } from './long-queue';
 import { ELECTION_TICKS } from './scripted-group';
 
 /**
@@ -85,8 +86,14 @@ export interface ScriptedNodeOptions {
 /** With pre-vote, an election has two rounds. */
 const VOTE_ROUNDS_MAX = 2;
 
+/** A report shows the calls of this many last repetitions. */
+const SHOWN_REPETITIONS = 3;
+
 /** Node 1 of a group, whose readies the test handles step by step. The messages of the other members are fake. */
 export class ScriptedNode extends RaftDriver {
+  declare node: RaftNode;
+  private readonly untraced: RaftNode;
+  private readonly notes: SubjectNotes;
   private readonly checked: Property;
   private readonly code: NodeCode;
 
@@ -112,9 +119,10 @@ export class ScriptedNode extends RaftDriver {
       ...more,
     };
     const notes = code.subject('node 1', 'node');
-    super(Node, config, new RaftDisk(storage), property, (node) =>
-      notes.traced(node, NODE_CALLS, () => describeNode(node)),
-    );
+    super(Node, config, new RaftDisk(storage), property);
+    this.untraced = this.node;
+    this.node = notes.traced(this.untraced, NODE_CALLS, () => describeNode(this.untraced));
+    this.notes = notes;
     this.checked = property;
     this.code = ownCode;
   }
@@ -134,6 +142,25 @@ export class ScriptedNode extends RaftDriver {
 
   tick(times: number): void {
     for (let i = 0; i < times; i++) this.node.tick();
+  }
+
+  /** Calls `action` with the numbers from 1 to `times`. A report shows all but the last few of them as one step. */
+  repeat(times: number, action: (count: number) => void): void {
+    const { node: traced, notes } = this;
+    let count = 1;
+    if (times > SHOWN_REPETITIONS) {
+      notes.tell(() => `The test repeats the next inputs ${quantity(times - SHOWN_REPETITIONS, 'time')} in advance.`);
+      this.node = this.untraced;
+      withoutLongQueue(this.node, () => {
+        for (; count <= times - SHOWN_REPETITIONS; count++) {
+          action(count);
+          notes.simulation.reportProgress();
+        }
+      });
+      this.node = traced;
+      notes.show(() => describeNode(this.untraced));
+    }
+    for (; count <= times; count++) action(count);
   }
 
   /** The others grant all votes that the node requests. */
