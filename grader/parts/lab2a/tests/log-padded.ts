@@ -45,7 +45,11 @@ const APPENDS: readonly Append[] = [
 export function callsOnPaddedLog(context: ScenarioContext, functions: LogModule, long: number): void {
   const log = new PaddedLog(context, long, { hasLargeEntries: long === 4 });
   const calls = new PaddedCalls(functions, log);
-  for (const append of APPENDS) calls.maybeAppend(append);
+  for (const append of APPENDS) {
+    calls.maybeAppend(append);
+    // With a linear `termAt`, one call can take more than a second.
+    context.simulation.reportProgress();
+  }
   calls.read();
   calls.change();
 }

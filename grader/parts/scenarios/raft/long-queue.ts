@@ -1,11 +1,11 @@
 /**
  * A host that waits for its disk takes no messages, so the queue of its node can be long. No rule depends on that. The
- * drivers therefore give a node each input behind many old messages, which the test never sees. The node may drop or
- * reorder them, as the network could.
+ * drivers therefore give a node each input behind many old messages, which the test never sees.
  */
 import type { RaftNode } from '#cluster/raft-node';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { padded } from '#grader/parts/scenarios/padded-tests';
+import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { PADDING } from '#harness/scenario/padding';
 import type { RaftNodeClass } from '#harness/scenario/raft/raft-driver';
@@ -90,18 +90,24 @@ class LongQueue {
     // A node in term 0 has never sent a message.
     if (state.term === 0 || state.messages.length > OWN_MESSAGES_MAX || unqueued.has(state)) return input();
     const old = this.messages?.[0] ?? vote({ from: state.config.id, to: REMOVED_NODE, term: state.term }, true);
-    const queue = (this.messages ??= new Array<Message>(length).fill(old));
-    queue.push(...state.messages);
-    state.messages = queue;
+    this.messages ??= new Array<Message>(length).fill(old);
+    this.messages.push(...state.messages);
+    state.messages = this.messages;
     try {
-      return input();
+      const result = input();
+      // The host relies on this: it fills in `from` and `term` only behind the earlier length of the queue.
+      check(
+        state.messages[length - 1] === old,
+        'messages',
+        () =>
+          `Node ${state.config.id} handled an input while ${length} messages waited to be sent. ` +
+          'Expected that they stay at the start of `state.messages`, found that some are missing or have moved. ' +
+          'Only add messages at the end, because the host finds the new ones by their position.',
+      );
+      return result;
     } finally {
-      const isInPlace = state.messages === queue && queue[0] === old && queue[length - 1] === old;
-      if (isInPlace && queue[length] !== old) state.messages = queue.splice(length);
-      else {
-        state.messages = state.messages.filter(({ to }) => to !== REMOVED_NODE);
-        this.messages = undefined;
-      }
+      state.messages = state.messages.slice(length);
+      this.messages.length = length;
     }
   }
 }
