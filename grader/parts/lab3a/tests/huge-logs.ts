@@ -139,4 +139,6 @@ export async function transfersHugeLog(context: ScenarioContext): Promise<void> 
   expectTimeoutNow(node, [], `${what}. In a second transfer, it still lacks one`);
   node.acknowledge(2, lastIndex);
   expectTimeoutNow(node, [2], `${what}. In a second transfer, it has caught up`);
+  node.node.applyConfChange(removeNode(2));
+  checkEqual(state.transferTarget, 0, 'end of a transfer', `${what}. It was removed later. Expected as transferTarget`);
 }
