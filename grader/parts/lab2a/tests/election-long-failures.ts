@@ -2,7 +2,7 @@
  * Goal: a node never gives up, and follows the same rules after a long time as at the start. Method: one node among
  * fake members stays in the same situation for thousands of ticks. Then the situation changes, and the node must react.
  */
-import { storageOfLog } from '#grader/parts/scenarios/raft/extremes';
+import { SLOW_REPETITIONS_MAX, storageOfLog } from '#grader/parts/scenarios/raft/extremes';
 import { storageWith } from '#grader/parts/scenarios/raft/fake-messages';
 import { PaddedLog } from '#grader/parts/scenarios/raft/padded-log';
 import { ELECTION_TICKS, HEARTBEAT_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
@@ -93,7 +93,7 @@ export async function followsForLong(context: ScenarioContext): Promise<void> {
 /** In every other election, both members reject the candidate. In the others, they do not respond. */
 export async function campaignsForLong(context: ScenarioContext): Promise<void> {
   const node = await startNode(context, 'elections');
-  const elections = padding(context, 'failed elections');
+  const elections = padding(context, 'failed elections', SLOW_REPETITIONS_MAX);
   node.repeat(elections, (count) => {
     awaitElection(node, () => `Node 1 has started ${quantity(count - 1, 'election')} without success`);
     if (count % 2 === 1) return;

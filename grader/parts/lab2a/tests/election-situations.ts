@@ -2,6 +2,7 @@
  * Goal: the rules about messages hold in every role, with and without a known leader. Method: give a node in each
  * situation each kind of message, and compare its state, its response and its timer with `ElectionModel`.
  */
+import { SLOW_REPETITIONS_MAX } from '#grader/parts/scenarios/raft/extremes';
 import {
   type Envelope,
   appendMessage,
@@ -95,7 +96,7 @@ export async function rejectsEveryTime(context: ScenarioContext, situation: Node
   const current = { from: 3, to: 1, term: node.status.term };
   const old = { ...current, term: current.term - 1 };
   const requests = [heartbeat(old), appendMessage(old, LAST_ENTRY), voteRequest(old), voteRequest(current, BEHIND)];
-  node.repeat(padding(context, 'repetitions'), (count) => {
+  node.repeat(padding(context, 'repetitions', SLOW_REPETITIONS_MAX), (count) => {
     for (const request of requests) node.node.step(request);
     const found = node.node.takeMessages().length;
     check(

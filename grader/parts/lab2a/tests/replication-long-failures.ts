@@ -2,7 +2,7 @@
  * Goal: neither a leader nor a follower ever gives up. Method: the same failure happens again and again to one node
  * among fake members. Then it ends, and replication must continue.
  */
-import { storageOfLog } from '#grader/parts/scenarios/raft/extremes';
+import { SLOW_REPETITIONS_MAX, storageOfLog } from '#grader/parts/scenarios/raft/extremes';
 import { entriesOf } from '#grader/parts/scenarios/raft/fake-messages';
 import { PaddedLog } from '#grader/parts/scenarios/raft/padded-log';
 import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
@@ -16,9 +16,6 @@ import { awaitElection } from './election-long-failures';
 import { catchUp, takeAppends } from './fake-follower';
 
 const PROPERTY = 'pipelining';
-
-/** Each loss makes the log longer, and plain code copies or searches the log several times per loss. */
-const LOSSES_MAX = 4_400;
 
 /** @param isProbing whether node 2 has not even acknowledged the no-op */
 export async function resendsForLong(context: ScenarioContext, isProbing: boolean): Promise<void> {
@@ -48,7 +45,7 @@ export async function recoversEveryTime(context: ScenarioContext): Promise<void>
   const node = await ScriptedNode.start(context, { property: PROPERTY });
   node.win();
   node.acknowledge(2, 1);
-  const losses = padding(context, 'losses', LOSSES_MAX);
+  const losses = padding(context, 'losses', SLOW_REPETITIONS_MAX);
   node.repeat(losses, (match) => {
     node.propose('lost');
     node.node.takeMessages();

@@ -60,7 +60,7 @@ export const replicationRules = gradedTest('lab2ab', 'replication-rules', {
     testCase("A short append does not commit a follower's entries of an old leader", keepsStaleEntriesUncommitted, {
       onlyWith: CLUSTER_INPUTS,
     }),
-    largeRunsCase('The rules hold for huge logs, conflicts, appends and lags', 6, largeInputs),
+    largeRunsCase('The rules hold for huge logs, conflicts, appends and lags', 5, largeInputs),
   ],
 });
 

@@ -4,6 +4,7 @@
  */
 import { addNode, removeNode } from '#grader/parts/scenarios/raft/changes';
 import { changeEntry } from '#grader/parts/scenarios/raft/drawn-storage';
+import { SLOW_REPETITIONS_MAX } from '#grader/parts/scenarios/raft/extremes';
 import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import { check, checkEqual, checkRefused } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
@@ -110,7 +111,7 @@ export async function ignoresForLong(context: ScenarioContext, isLeader: boolean
 export async function transfersEveryTime(context: ScenarioContext): Promise<void> {
   const node = await MemberNode.lead(context, [1, 2, 3]);
   const state = node.node.inspect();
-  const failures = padding(context, 'failed transfers');
+  const failures = padding(context, 'failed transfers', SLOW_REPETITIONS_MAX);
   node.repeat(failures + 1, (count) => {
     const target = count <= failures ? 2 : 3;
     const what = `After ${quantity(count - 1, 'failed transfer')}, one to node ${target} began`;

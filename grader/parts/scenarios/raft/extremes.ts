@@ -17,6 +17,9 @@ export const CONGRUENT_NUMBERS: Setting<boolean> = {
   values: [false, true],
 };
 
+/** The number of repetitions of a failure that takes many inputs each time. It is above 2^12. */
+export const SLOW_REPETITIONS_MAX = 4_400;
+
 /** Numbers that differ by a multiple of this are equal in their lower 32 bits. */
 export const MODULUS = 2 ** 32;
 
