@@ -66,6 +66,19 @@ export function withLongQueue(context: ScenarioContext, Node: RaftNodeClass): Ra
   return BusyNode;
 }
 
+/** The nodes that get their inputs without the old messages at the moment. */
+const unqueued = new WeakSet<RaftState>();
+
+/** Runs thousands of equal inputs without the old messages, because a solution may search its queue at each input. */
+export function withoutLongQueue(node: RaftNode, inputs: () => void): void {
+  unqueued.add(node.inspect());
+  try {
+    inputs();
+  } finally {
+    unqueued.delete(node.inspect());
+  }
+}
+
 class LongQueue {
   /** All inputs use the same array, so that their time does not depend on its length. */
   private messages: Message[] | undefined;
@@ -75,19 +88,21 @@ class LongQueue {
   during(state: RaftState, input: () => unknown): unknown {
     const { length } = this;
     // A node in term 0 has never sent a message.
-    if (state.term === 0 || state.messages.length > OWN_MESSAGES_MAX) return input();
+    if (state.term === 0 || state.messages.length > OWN_MESSAGES_MAX || unqueued.has(state)) return input();
     const old = this.messages?.[0] ?? vote({ from: state.config.id, to: REMOVED_NODE, term: state.term }, true);
     this.messages ??= new Array<Message>(length).fill(old);
     this.messages.push(...state.messages);
     state.messages = this.messages;
     try {
       const result = input();
+      // The host relies on this: it fills in `from` and `term` only behind the earlier length of the queue.
       check(
         state.messages[length - 1] === old,
         'messages',
         () =>
           `Node ${state.config.id} handled an input while ${length} messages waited to be sent. ` +
-          'Expected that they stay at the start of `state.messages`, found that some are missing or have moved.',
+          'Expected that they stay at the start of `state.messages`, found that some are missing or have moved. ' +
+          'Only add messages at the end, because the host finds the new ones by their position.',
       );
       return result;
     } finally {
