@@ -7,6 +7,9 @@ import { contains } from '#kit/store/key-range';
 /** The operation at which the storage fails: a write, opening a reader, a read, or advancing an iterator. */
 export type Place = 'write' | 'reader' | 'read' | 'second entry';
 
+/** `MANY` of these values have more bytes than the largest batch. */
+const OTHER_VALUE = new Uint8Array(16 * 1_024);
+
 /**
  * A storage that throws a given error at one kind of operation, and tracks its open readers. Its first entry is
  * "k"="v".
@@ -65,7 +68,7 @@ export class BrokenStorage {
       next: () => {
         if (hasEntry && ++entries === 1) return Promise.resolve({ key: bytesOf('k'), value: bytesOf('v') });
         if (hasEntry && entries <= 1 + this.otherEntries)
-          return Promise.resolve({ key: Uint8Array.of(0x6c, entries >> 8, entries), value: new Uint8Array(1_024) });
+          return Promise.resolve({ key: Uint8Array.of(0x6c, entries >> 8, entries), value: OTHER_VALUE });
         return this.fail('second entry') ?? Promise.resolve(undefined);
       },
       close: () => undefined,

@@ -58,11 +58,23 @@ const BATCH_MAX = 11_000;
 /** One connection can have 4,096 unanswered requests. */
 const REQUESTS_MAX = 4_200;
 
+/**
+ * Replaces most values with views of one buffer, which have different lengths and bytes. Every fifth value is empty.
+ * `BATCH_MAX` of them have more than `MAX_BATCH_BYTES`.
+ */
+function withUnevenValues(entries: readonly KeyValue[]): KeyValue[] {
+  const bytes = new Uint8Array(8_192).map((_, i) => i % 251);
+  return entries.map(({ key, value }, i) => {
+    const lengths = [200 + (i % 50), 1_800 + (i % 200), 5_700 + (i % 300), 0];
+    return { key, value: i % 5 === 0 ? value : bytes.subarray(i % 251).subarray(0, lengths[(i % 5) - 1]) };
+  });
+}
+
 export async function handlesManyItems(context: ScenarioContext): Promise<void> {
   const meter = new DiskMeter(context.simulation);
   const engine = new RecordedEngine(meter.watch(new MemEngine()));
   const node = await start(context, engine.view());
-  const small = keysWithPrefixes(padding(context, 'other puts', BATCH_MAX));
+  const small = withUnevenValues(keysWithPrefixes(padding(context, 'other puts', BATCH_MAX)));
   const large = largeEntry('large', hasLargest(context, PADDING) ? MAX_BATCH_BYTES + 1 : 1);
   const batch = inAllPlaces((place) => rewrites(place).flat(), putsOf('default', [large, ...small]));
   await node.storage.write(rewrittenData());

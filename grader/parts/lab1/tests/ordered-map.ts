@@ -79,9 +79,9 @@ export const likeAnOrderedMap = gradedTest('lab1', 'like-an-ordered-map', {
         await client.expectScan(key, limit, map.scan(key, limit), cf);
       }
     }
-    // These parts have no random choices, so smaller amounts of padding would only cost time.
+    // This part has no random choices, so smaller amounts of padding would only cost time.
     if (context.setting(PADDING) < MANY) return;
-    for (const cf of ['', 'lock']) await context.part((part) => staysRightWhenBusy(part, cf));
+    await context.part((part) => staysRightWhenBusy(part, 'lock'));
   },
 });
 

@@ -95,8 +95,13 @@ export function paddedNode(
   });
 }
 
-function otherPut(i: number, value = bytesOf('other')): WriteOperation & { readonly type: 'put' } {
-  return { type: 'put', cf: COLUMN_FAMILIES[i % COLUMN_FAMILIES.length]!, key: bytesOf(`other ${i}`), value };
+const OTHER = bytesOf('other');
+
+function otherPut(i: number, value = OTHER.slice()): WriteOperation & { readonly type: 'put' } {
+  const key = new Uint8Array(OTHER.length + 2);
+  key.set(OTHER);
+  key.set([i >> 8, i], OTHER.length);
+  return { type: 'put', cf: COLUMN_FAMILIES[i % COLUMN_FAMILIES.length]!, key, value };
 }
 
 /** Puts and deletes that leave no key. The first value has a kilobyte for each operation. */
@@ -105,15 +110,19 @@ function otherOperations(count: number): WriteBatch {
   return [large, ...Array.from({ length: count }, (_, i) => deleteOf(otherPut(i)))];
 }
 
-/** Ignores the outcomes, because the test may belong to an earlier task than some of these requests. */
+/** The test may belong to an earlier task than a kind of request. So the first error only ends that kind. */
 async function serveEarlierRequests(node: RawNode, count: number): Promise<void> {
   const puts = Array.from({ length: count }, (_, i) => otherPut(i));
-  const forEach = async (request: (put: (typeof puts)[number]) => unknown): Promise<void> => {
-    for (const put of puts) await Promise.try(request, put).catch(() => undefined);
+  const forEach = async (request: (put: (typeof puts)[number]) => unknown): Promise<boolean> => {
+    try {
+      for (const put of puts) await request(put);
+      return true;
+    } catch {
+      return false;
+    }
   };
-  await forEach(({ cf, key, value }) =>
-    node.rawPut({ cf, key, value }).catch(() => node.storage.write([{ type: 'put', cf, key, value }])),
-  );
+  const hasPut = await forEach(({ cf, key, value }) => node.rawPut({ cf, key, value }));
+  if (!hasPut) await forEach((put) => node.storage.write([put]));
   await forEach(({ cf, key }) => node.rawGet({ cf, key }));
   await forEach(({ cf, key }) => node.rawScan({ cf, startKey: key, limit: 1 }));
   await forEach(() => node.storage.reader());

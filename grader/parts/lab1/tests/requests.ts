@@ -97,7 +97,7 @@ async function storesAnyBytes(context: ScenarioContext): Promise<void> {
   await client.put(everyByte, everyByte);
   await client.expectGet(everyByte, everyByte);
   for (const length of VALUE_LENGTHS) {
-    const value = Uint8Array.from({ length }, (_, i) => i % 251);
+    const value = new Uint8Array(length).map((_, i) => i % 251);
     await client.put('long value', value);
     await client.expectGet('long value', value);
     await client.expectScan('long value', 1, [['long value', value]], '', 'scan');

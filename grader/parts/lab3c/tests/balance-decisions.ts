@@ -4,7 +4,7 @@ import { equalValues, printBoth } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeCode } from '#harness/scenario/node-code';
-import { MANY, padding } from '#harness/scenario/padding';
+import { MANY, hasPadding, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { BalanceInput, BalanceStore, RegionMove } from '#kit/scheduler/balance';
@@ -19,6 +19,12 @@ import { type CrowdedInput, amongRegions, amongStores } from './crowded-input';
 /** A solution may compare all pairs of stores for each region, so there are fewer stores than regions. */
 const OTHER_STORES_MAX = 350;
 
+/**
+ * Regions of the default size then have 500 GiB. With more, a solution that copies a list for each region would need
+ * longer for one call than the grader allows.
+ */
+export const BALANCED_REGIONS_MAX = 5_500;
+
 /** Calls the solution's balancer with test inputs, and checks its decisions. */
 export class BalanceDecisions {
   /** Modules that keep their variables. They get the inputs with other stores, each with new region ids. */
@@ -29,11 +35,12 @@ export class BalanceDecisions {
     private readonly context: ScenarioContext,
     private code: NodeCode,
     private readonly notes: SubjectNotes,
+    private readonly earlierCallsMax: number,
   ) {}
 
-  static async start(context: ScenarioContext): Promise<BalanceDecisions> {
+  static async start(context: ScenarioContext, { earlierCallsMax = 0 } = {}): Promise<BalanceDecisions> {
     const code = await loadCode(context);
-    return new BalanceDecisions(context, code, code.subject('scheduler'));
+    return new BalanceDecisions(context, code, code.subject('scheduler'), earlierCallsMax);
   }
 
   /** Returns the solution's move for a new cluster, and checks that the solution has not modified the input. */
@@ -57,6 +64,12 @@ export class BalanceDecisions {
     return move;
   }
 
+  /** Returns a function that repeats the last call. It is much faster, because it checks and records nothing. */
+  repeater(input: BalanceInput): () => RegionMove | undefined {
+    const { balanceRegion } = this.code.load('#labs/lab3c/balance-region');
+    return () => balanceRegion(input) ?? undefined;
+  }
+
   private call(input: BalanceInput, describe: () => string, code = this.code): RegionMove | undefined {
     this.notes.call(
       () => `balanceRegion of ${describe()}`,
@@ -70,12 +83,18 @@ export class BalanceDecisions {
   /**
    * Expects this move, or one that is equally good: with another store of the same size, or another region whose peer
    * has the same role. `undefined` expects no move. A seed with padding asks again, among other regions and stores.
+   * @param regionsMax limits the number of other regions
    */
-  expectMove(input: BalanceInput, expected: RegionMove | undefined, property: Property, why: string): void {
+  expectMove(
+    input: BalanceInput,
+    expected: RegionMove | undefined,
+    property: Property,
+    why: string,
+    regionsMax = MANY,
+  ): void {
     const move = this.decide(input);
     this.checkMove(input, move, expected, property, why);
-    const count = padding(this.context, 'other regions', MANY);
-    if (count === 0) return;
+    if (!hasPadding(this.context)) return;
 
     const expectAmong = ({ what, input: crowded, originals }: CrowdedInput, code: NodeCode): void => {
       const { stores, regions } = crowded;
@@ -93,8 +112,8 @@ export class BalanceDecisions {
       );
       this.checkMove(input, judged, expected, property, lead);
     };
-    for (const place of ['before', 'behind'] as const)
-      expectAmong(amongRegions(input, move, count, place), this.code.fresh());
+    const count = padding(this.context, 'other regions', regionsMax);
+    if (count > 0) for (const crowded of amongRegions(input, move, count)) expectAmong(crowded, this.code.fresh());
     this.longRunning ??= this.afterEarlierCalls(input);
     const otherStores = padding(this.context, 'other stores', OTHER_STORES_MAX);
     expectAmong(this.withNewIds(input, otherStores), this.longRunning);
@@ -105,7 +124,8 @@ export class BalanceDecisions {
     const code = this.code.fresh();
     const { balanceRegion } = code.load('#labs/lab3c/balance-region');
     const earlier = frozen(this.withNewIds(input, 0).input);
-    for (let left = padding(this.context, 'earlier calls', MANY); left > 0; left--) balanceRegion(earlier);
+    for (let left = padding(this.context, 'earlier calls', this.earlierCallsMax); left > 0; left--)
+      balanceRegion(earlier);
     return code;
   }
 

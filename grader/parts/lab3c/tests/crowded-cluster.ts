@@ -23,6 +23,8 @@ const OTHER_KEYS = 2;
 
 /** All runs share the other regions, which are frozen. */
 const otherRegions: RegionInfo[] = [];
+/** The counters of the other regions that were used last. Most cases of a grade have the same number of them. */
+let counted = { count: 0, counters: recount([]) };
 
 /** Each has a peer on stores 1 and 2, whose counters become large, and one on another store. */
 function otherRegion(i: number): RegionInfo {
@@ -47,7 +49,8 @@ export class CrowdedCluster {
   ) {
     while (otherRegions.length < count) otherRegions.push(otherRegion(otherRegions.length));
     this.others = otherRegions.slice(0, count);
-    this.otherCounters = recount(this.others);
+    if (counted.count !== count) counted = { count, counters: recount(this.others) };
+    this.otherCounters = counted.counters;
     this.otherStores = [...this.otherCounters.keys()];
     for (const info of this.others) this.cluster.regions.put(info);
     for (const [storeId, counters] of this.otherCounters) this.cluster.counters.set(storeId, { ...counters });
@@ -76,19 +79,20 @@ export class CrowdedCluster {
   /** Checks that this scheduler knows the other regions, and apart from them the same as `small`. */
   expectLike(small: ClusterInfo, heartbeat: RegionInfo): void {
     const { regions } = this.cluster;
-    const isOther = (id: number): boolean => id >= FIRST_ID && id < FIRST_ID + this.others.length;
-    const own = regions.all().filter(({ region }) => !isOther(region.id));
+    const count = this.others.length;
+    check(
+      regions.size === small.regions.size + count,
+      'region heartbeats',
+      () => `${this.describe(heartbeat)}Expected ${small.regions.size + count} regions in all, found ${regions.size}.`,
+    );
+    // The regions of the case are at one end, so this takes no time for each other region.
+    const own = this.place === 'before' ? regions.all().slice(count) : regions.all().slice(0, -count);
     const expected = small.regions.all().map((info) => this.moved(info));
     checkSame(own.map(plainInfo), expected.map(plainInfo), 'region heartbeats', {
       print: describeInfos,
       message: (wanted, found) =>
         `${this.describe(heartbeat)}Its keys have a prefix. Expected\n${indented(wanted)}\nFound:\n${indented(found)}`,
     });
-    check(
-      regions.size === own.length + this.others.length,
-      'region heartbeats',
-      () => `${this.describe(heartbeat)}Expected that all other regions stay, found ${regions.size - own.length}.`,
-    );
 
     const isChanged = (storeId: number): boolean =>
       !areEqual(countersOf(this.cluster, storeId), this.otherCounters.get(storeId) ?? NO_COUNTERS);

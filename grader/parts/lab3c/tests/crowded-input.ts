@@ -17,13 +17,9 @@ const MOVABLE_COPIES_MAX = 12;
 /**
  * Adds copies of the regions of the case, so the padding has every role and every number of peers that the case has.
  * All but the first copies are too large to move. So are all copies of the `chosen` region, which thus stays rare.
+ * @returns one input with the copies before the regions of the case, and one with them behind
  */
-export function amongRegions(
-  input: BalanceInput,
-  chosen: RegionMove | undefined,
-  count: number,
-  place: 'before' | 'behind',
-): CrowdedInput {
+export function amongRegions(input: BalanceInput, chosen: RegionMove | undefined, count: number): CrowdedInput[] {
   const { stores, regions } = input;
   const tooLarge = 1 + Math.floor(Math.max(...stores.map(({ size }) => size)) / 2);
   const sources = Array.from({ length: regions.length === 0 ? 0 : count }, (_, i) => regions[i % regions.length]!);
@@ -31,10 +27,16 @@ export function amongRegions(
     const keepsSize = i < MOVABLE_COPIES_MAX && info.region.id !== chosen?.regionId;
     return keepsSize ? info : { ...info, approximateSize: tooLarge };
   });
-  const inOrder = (others: readonly RegionInfo[]): RegionInfo[] =>
-    place === 'before' ? [...others, ...regions] : [...regions, ...others];
-  const what = `copies of these regions ${place} them, ${count} in all. Some are too large to move`;
-  return { what, input: { ...input, regions: renumbered(inOrder(copies), 1) }, originals: inOrder(copies) };
+  const others = renumbered(copies, 1, regions.length);
+  const crowded = (place: string, all: RegionInfo[], originals: RegionInfo[]): CrowdedInput => ({
+    what: `copies of these regions ${place} them, ${count} in all. Some are too large to move`,
+    input: { ...input, regions: all },
+    originals,
+  });
+  return [
+    crowded('before', others.concat(renumbered(regions, 1, regions.length + others.length)), copies.concat(regions)),
+    crowded('behind', renumbered(regions, 1).concat(others), regions.concat(copies)),
+  ];
 }
 
 /**
@@ -55,11 +57,11 @@ export function amongStores(input: BalanceInput, count: number, firstId: number)
   };
 }
 
-/** Gives the regions consecutive ids and ranges, and their peers new ids. */
-function renumbered(infos: readonly RegionInfo[], firstId: number): RegionInfo[] {
-  const bounds = Array.from({ length: infos.length + 1 }, (_, i) => Uint8Array.of(i >> 8, i));
+/** Gives the regions consecutive ids and ranges, and their peers new ids. It leaves out `skipped` ids and ranges. */
+function renumbered(infos: readonly RegionInfo[], firstId: number, skipped = 0): RegionInfo[] {
+  const bounds = Array.from({ length: infos.length + 1 }, (_, i) => Uint8Array.of((skipped + i) >> 8, skipped + i));
   return infos.map((info, i) => {
-    const id = firstId + i;
+    const id = firstId + skipped + i;
     const { regionEpoch, peers: oldPeers } = info.region;
     const peers = oldPeers.map(({ storeId }, place) => ({ id: 100 * id + place, storeId }));
     const peerOf = ({ storeId }: Peer): Peer => peers.find((peer) => peer.storeId === storeId)!;

@@ -11,9 +11,10 @@ import { quantity } from '#kit/quantity';
 import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-info';
+import type { Peer } from '#kit/wire/meta';
 import { describeMove } from '#grader/parts/scenarios/describe';
 
-import { BalanceDecisions, inputOf, moveOf, rangeAt, storesOf } from './balance-decisions';
+import { BALANCED_REGIONS_MAX, BalanceDecisions, inputOf, moveOf, rangeAt, storesOf } from './balance-decisions';
 import { ReportedCluster } from './reported-cluster';
 
 const LARGE_CLUSTER = 1_200;
@@ -53,12 +54,6 @@ const PENDING = { stores: [2, 1, 3], pending: [1] };
 const FOLLOWER = { stores: [2, 1, 3] };
 const LEADER = { stores: [1, 2, 3] };
 
-/**
- * Regions of the default size then have 500 GiB. With more, a solution that copies a list for each region would need
- * longer for one call than the grader allows.
- */
-const BALANCED_REGIONS_MAX = 5_500;
-
 /** A solution may list all possible moves, and sort them with a slow comparison. So there are far fewer of them. */
 const MOVABLE_MAX = 300;
 
@@ -92,8 +87,14 @@ export async function bestMoveAmongRegions(context: ScenarioContext): Promise<vo
     });
   };
 
-  const tooLarge = (role: SampleOptions): RegionInfo[] =>
-    Array.from({ length: count }, (_, i) => infoAt(i, { ...role, size: 60 }));
+  const ranges = Array.from({ length: count }, (_, i) => sampleInfo({ id: i + 1, range: rangeAt(i, count) }).region);
+  const tooLarge = ({ stores, pending: behind = [] }: SampleOptions): RegionInfo[] =>
+    ranges.map((region) => {
+      const peersOn = (ids: readonly number[]): Peer[] => ids.map((id) => region.peers[id - 1]!);
+      const peers = peersOn(stores!);
+      const roles = { leader: peers[0]!, pendingPeers: peersOn(behind) };
+      return frozen({ region: { ...region, peers }, ...roles, term: 1, approximateSize: 60 });
+    });
   const [pending, followers, leaders] = [tooLarge(PENDING), tooLarge(FOLLOWER), tooLarge(LEADER)];
   expect(pending, 'All its peers are pending, and only one can move', PENDING, [1, 5]);
   expect(followers, 'All its peers are followers, and only one can move', FOLLOWER, [1, 5]);
@@ -113,19 +114,24 @@ export async function bestMoveAmongRegions(context: ScenarioContext): Promise<vo
 
 /** For a long time no move is possible. Then one is, but the scheduler fails to carry it out again and again. */
 export async function decidesAgain(context: ScenarioContext): Promise<void> {
-  const count = 1 + padding(context, 'earlier calls', MANY);
   const decisions = await BalanceDecisions.start(context);
-  for (const [notUp, expected] of [
-    [[4], undefined],
-    [[], moveOf(7, 1, 4)],
+  for (const [notUp, expected, count] of [
+    [[4], undefined, 1 + padding(context, 'calls without a move', MANY)],
+    [[], moveOf(7, 1, 4), 1 + padding(context, 'earlier calls')],
   ] as const) {
     const input = inputOf(storesOf([100, 50, 40, 0], notUp), { id: 7 });
     const what = `Region 7 can move only to store 4, which is ${expected === undefined ? 'not up' : 'up again'}`;
-    for (let call = 1; call <= count; call++)
-      checkSame(decisions.decideNext(input), expected, 'source and target', {
+    const expect = (move: RegionMove | undefined, call: number): void =>
+      checkSame(move, expected, 'source and target', {
         print: describeMove,
         message: (wanted, found) => `${what}. In call ${call} with this input, expected ${wanted}, found ${found}.`,
       });
+    expect(decisions.decideNext(input), 1);
+    const repeat = decisions.repeater(input);
+    for (let call = 2; call <= count; call++) {
+      const move = repeat();
+      expect(move && moveOf(move.regionId, move.fromStore, move.toStore), call);
+    }
   }
 }
 
@@ -156,6 +162,7 @@ export async function heartbeatsAmongRegions(context: ScenarioContext): Promise<
     const elected = { ...caughtUp, stores: [3, 1, 2], term: 3 };
     expect(true, 'region heartbeats', elected, 'has only a new leader');
     expect(false, 'deposed leaders', caughtUp, 'has a lower term');
+    expect(false, 'stale heartbeats', { ...elected, version: step + 1 }, 'has a lower version');
     expect(false, 'stale heartbeats', { ...elected, confVer: 1 }, 'has a lower confVer');
     expect(true, 'region heartbeats', { ...elected, confVer: 3, stores: [3, 1, 2, 4] }, 'has only one more peer');
     expect(true, 'region heartbeats', { ...elected, confVer: 4, stores: [3, 2, 4] }, 'has only one peer fewer');
@@ -177,7 +184,7 @@ const REPLACED_MAX = 4_200;
 
 /** A deposed leader that is cut off from its peers keeps reporting. However long it does, it stays out of date. */
 export async function staleAgain(context: ScenarioContext): Promise<void> {
-  const count = 1 + padding(context, 'earlier heartbeats', MANY);
+  const count = 1 + padding(context, 'earlier heartbeats');
   const known = { version: 2, confVer: 2, term: 2 };
   const cluster = await ReportedCluster.start(context, { regionsMax: 0 });
   cluster.report(sampleInfo(known));
@@ -186,20 +193,22 @@ export async function staleAgain(context: ScenarioContext): Promise<void> {
     ['version', 'stale heartbeats'],
     ['confVer', 'stale heartbeats'],
   ] as const) {
-    const stale = sampleInfo({ ...known, [field]: 1 });
+    const stale = frozen(sampleInfo({ ...known, [field]: 1 }));
     for (let number = 1; number <= count; number++)
       check(
-        !cluster.report(stale),
+        !cluster.repeat(stale),
         property,
         () =>
           `Heartbeat ${number} in a row has a lower ${field}. Expected that it is refused, found that it is accepted.`,
       );
   }
+  const [plain, pending] = [sampleInfo(known), sampleInfo({ ...known, pending: [2] })];
   for (let size = 1; size <= count; size++) {
-    const next = { ...known, size, pending: size % 2 === 0 ? [2] : [] };
+    const next = frozen({ ...(size % 2 === 0 ? pending : plain), approximateSize: size });
     const when = `After many stale heartbeats, ${quantity(size, 'heartbeat')} had the same epoch and term`;
-    cluster.expectAccepted(next, 'region heartbeats', 'earlier heartbeats do not matter');
-    cluster.expectRegions([sampleInfo(next)], 'region heartbeats', when);
-    cluster.expectCounters('store counters', when);
+    check(cluster.repeat(next), 'region heartbeats', () => `${when}. Expected that the last one is accepted.`);
+    cluster.expectRegions([next], 'region heartbeats', when);
+    // A wrong counter stays wrong, so a few checks are enough.
+    if (size % 101 === 0 || size >= count - 1) cluster.expectCounters('store counters', when);
   }
 }

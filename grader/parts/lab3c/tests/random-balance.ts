@@ -8,6 +8,7 @@ import { ALL_FIELDS } from '#grader/parts/scenarios/settings';
 import { tidb } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { MANY, paddingUpTo } from '#harness/scenario/padding';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
 import type { RegionInfo } from '#kit/scheduler/region-info';
@@ -17,7 +18,7 @@ import { describeInput, describeMove, indented } from '#grader/parts/scenarios/d
 import { Draws } from '#grader/parts/scenarios/draws';
 import { ID_FACTOR, MAX_REPLICAS, SIZE_FACTOR } from '#grader/parts/scenarios/regions/settings';
 
-import { BalanceDecisions } from './balance-decisions';
+import { BALANCED_REGIONS_MAX, BalanceDecisions } from './balance-decisions';
 import { bestMove } from './balance-model';
 import { REPORTS_SNAPSHOTS, variedInfo, variedStore } from './varied-info';
 
@@ -25,25 +26,36 @@ const INPUTS = purpose('random inputs to balance');
 const CLUSTERS = purpose('random clusters to balance');
 const STORES = [1, 2, 3, 4, 5, 6];
 const CALLS = 60;
+/** One in this many inputs is also tried among other regions. */
+const CROWDED_EVERY = 6;
 
 export const randomBalance = gradedTest('lab3c', 'random-balance', {
   title: 'In random clusters, balanceRegion follows the rules and does not modify its input',
   points: 1,
   seeds: 20,
   recordsName: true,
-  settings: [ID_FACTOR, SIZE_FACTOR, { ...MAX_REPLICAS, values: [1, 2, 4, 5] }, REPORTS_SNAPSHOTS, ALL_FIELDS],
+  settings: [
+    ID_FACTOR,
+    SIZE_FACTOR,
+    { ...MAX_REPLICAS, values: [1, 2, 4, 5] },
+    REPORTS_SNAPSHOTS,
+    ALL_FIELDS,
+    paddingUpTo(BALANCED_REGIONS_MAX),
+  ],
   coveragePoints: ['a move', 'no move'],
   references: tidb('section 4.1.3'),
   docsAnchor: 'source-and-target',
   async run(context) {
     const draws = new Draws(context, INPUTS);
-    const decisions = await BalanceDecisions.start(context);
-    for (const _ of draws.steps('calls', CALLS)) {
+    const decisions = await BalanceDecisions.start(context, { earlierCallsMax: MANY });
+    for (const step of draws.steps('calls', CALLS)) {
       const input = drawInput(context, draws);
       const expected = bestMove(input);
       context.cover(expected === undefined ? 'no move' : 'a move');
       // If stores have the same size, or peers have the same role, each of the equally good moves is accepted.
-      decisions.expectMove(input, expected, 'source and target', 'The rules allow only the best moves for this input');
+      const why = 'The rules allow only the best moves for this input';
+      const regionsMax = step % CROWDED_EVERY === 0 ? BALANCED_REGIONS_MAX : 0;
+      decisions.expectMove(input, expected, 'source and target', why, regionsMax);
     }
   },
 });

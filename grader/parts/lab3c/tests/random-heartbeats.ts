@@ -7,7 +7,7 @@
 import { gradedTest } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
-import { MANY } from '#harness/scenario/padding';
+import { MANY, PADDING, PADDING_MAX } from '#harness/scenario/padding';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 import { describeInfo, describeInfos, indented } from '#grader/parts/scenarios/describe';
@@ -38,13 +38,14 @@ export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
     { ...EXTRA_PEERS, values: [0, 0, 0, 10] },
     REPORTS_SNAPSHOTS,
     CLUSTER_INPUTS,
+    PADDING,
   ],
   coveragePoints: ['a delayed heartbeat of a region that was split', 'a heartbeat of a deposed leader'],
   references: tidb('section 4.1.3'),
   docsAnchor: 'store-counters',
   async run(context) {
     const draws = new Draws(context, HEARTBEATS);
-    const cluster = await ReportedCluster.start(context, { earlierCallsMax: MANY });
+    const cluster = await ReportedCluster.start(context, { regionsMax: PADDING_MAX, earlierCallsMax: MANY });
     const model = new ClusterModel();
     const regions = new RandomRegions(draws);
     const inFlight: RegionInfo[] = [];

@@ -144,6 +144,11 @@ export class ReportedCluster {
     return result;
   }
 
+  /** Like `report`, but much faster, because it checks and records nothing. */
+  repeat(info: RegionInfo): boolean {
+    return this.solution.handleRegionHeartbeat(this.cluster, info);
+  }
+
   /**
    * Describes the view for the report, with one field per region and store. The field of a removed one becomes empty.
    */

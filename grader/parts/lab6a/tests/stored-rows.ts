@@ -70,16 +70,19 @@ function longValues(length: number): Columns {
   return [new Uint8Array(length).fill(0xfe), 'é'.repeat(length >> 1) + 'x'.repeat(length & 1)];
 }
 
-/** Values of about `length` bytes that show a mistake of code that works in pieces, or looks only at the beginning. */
+/**
+ * Values that show a mistake of code that works in pieces, or looks only at the beginning. The texts have up to 4 MiB.
+ * With twice as much, plain code that collects bytes in arrays exceeds a worker's memory.
+ */
 const UNEVEN_VALUES: readonly ((length: number) => Value)[] = [
   // A piece of any even length, in bytes or in UTF-16 code units, ends inside a character.
-  (length) => `x${'😀'.repeat(length >> 2)}`,
-  (length) => `${'x'.repeat(length)}é€😀`,
+  (length) => `x${'😀'.repeat(length)}`,
+  (length) => `${'x'.repeat(4 * length)}é€😀`,
   // The period is a prime, so the pieces differ from each other.
-  (length) => new Uint8Array(length).map((_, i) => i % 251),
+  (length) => new Uint8Array(2 * length).map((_, i) => i % 251),
 ];
 
-/** Up to a little more than 1 MiB. With 4 MiB, plain code that collects bytes in arrays exceeds a worker's memory. */
+/** Up to a little more than 1 MiB. */
 function largeLength(context: ScenarioContext): number {
   return 64 * padding(context, 'blocks of 64 bytes');
 }

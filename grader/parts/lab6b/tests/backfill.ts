@@ -3,11 +3,12 @@ import { awkwardKeys } from '#grader/parts/scenarios/awkward-data';
 import { Draws } from '#grader/parts/scenarios/draws';
 import { f1 } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, padding } from '#harness/scenario/padding';
+import { PADDING, above, padding } from '#harness/scenario/padding';
 import { handleOfId } from '#harness/scenario/sql/numbers-table';
 import { purpose } from '#harness/simulation/choices/choices';
 import { concatBytes } from '#kit/bytes';
 import { encodeBytes } from '#kit/codec/memcomparable';
+import { MAX_BATCH_BYTES } from '#kit/limits';
 import { SqlError } from '#kit/sql/errors';
 
 import { BackfilledTable } from './backfilled-table';
@@ -24,8 +25,12 @@ const MORE_CONFLICTS_MAX = 39;
 /** Each busy row takes five batches. */
 const BUSY_ROWS_MAX = 550;
 
-/** With so many blocks of 64 bytes in each row, a full batch exceeds 4 MiB. With more, a plain row codec is slow. */
-const ROW_BLOCKS_MAX = 280;
+/** With so many blocks of 64 bytes in each row, 256 rows exceed the largest batch that a store accepts. */
+const ROW_BLOCKS_MAX = above(MAX_BATCH_BYTES / 256 / 64);
+
+function wideRowBytes(context: ScenarioContext): number {
+  return 64 * padding(context, 'blocks of 64 bytes in each row', ROW_BLOCKS_MAX);
+}
 
 function range(length: number): readonly number[] {
   return Array.from({ length }, (_, id) => id);
@@ -83,9 +88,11 @@ export const rowsThatChange = gradedTest('lab6b', 'rows-that-change', {
     ])
       await context.part(async () => change(await BackfilledTable.start(context), context));
     for (const [i, size] of [3, 40, 300, 1_200].entries())
-      await context.part(async () =>
-        drawnWrites(await BackfilledTable.start(context, awkwardHandles()), size, new Draws(context, WRITES, i)),
-      );
+      await context.part(async () => {
+        const table = await BackfilledTable.start(context, awkwardHandles());
+        table.imageBytes = () => wideRowBytes(context);
+        await drawnWrites(table, size, new Draws(context, WRITES, i));
+      });
     await context.part(async () => wideRows(await BackfilledTable.start(context), context));
     await context.part(async () => lateError(await BackfilledTable.start(context)));
   },
@@ -162,7 +169,7 @@ async function busyNeighbours(table: BackfilledTable, context: ScenarioContext):
  * later row has up to a megabyte, and a row changes meanwhile.
  */
 async function wideRows(table: BackfilledTable, context: ScenarioContext): Promise<void> {
-  const usual = 64 * padding(context, 'blocks of 64 bytes in each row', ROW_BLOCKS_MAX);
+  const usual = wideRowBytes(context);
   const widest = 64 * padding(context, 'blocks of 64 bytes in row 280');
   table.imageBytes = (id) => {
     if (id === 280) return widest;

@@ -15,7 +15,7 @@ import {
 } from '#harness/scenario/sql/numbers-table';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { EMPTY_BYTES, compareBytes, concatBytes, toHex } from '#kit/bytes';
+import { EMPTY_BYTES, compareBytes, concatBytes, equalBytes, keyId, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { quantity } from '#kit/quantity';
 import { indexPrefix, rowKey, rowPrefix } from '#kit/sql/keys';
@@ -75,12 +75,16 @@ export class BackfilledTable {
   /** The sorted keys of the store. They are computed again after a write. */
   private snapshot: readonly KeyValue[] | undefined;
   private readonly encoded = new Map<NumberRow, KeyValue>();
+  /** Wide rows with the same `v` and width share one stored value, because a plain row codec is slow. */
+  private readonly wideValues = new Map<string, Uint8Array>();
+  /** A shared value does not have the id of its row, so these rows are found by their keys. */
+  private readonly wideRows = new Map<string, NumberRow>();
   private readonly notes: SubjectNotes;
   /** Is called before the commit of a batch, with the ids of its rows. */
   meanwhile: (ids: readonly number[]) => void = () => undefined;
   /** Is called before a batch begins, with the id of the row that was read last. */
   betweenBatches: (id: number) => void = () => undefined;
-  /** The number of bytes in the image of the row with an id. */
+  /** The number of bytes in the image of the row with an id, until a transaction writes the row. */
   imageBytes: (id: number) => number = () => 0;
   private lastRead: readonly KeyValue[] = [];
 
@@ -239,6 +243,8 @@ export class BackfilledTable {
   }
 
   private decode(entry: KeyValue): NumberRow {
+    const wide = this.wideRows.get(keyId(entry.key));
+    if (wide !== undefined && equalBytes(this.encoded.get(wide)!.value, entry.value)) return wide;
     return numberRow(this.code.load('#sql/rows/read-row').readStoredRow(TABLE, entry));
   }
 
@@ -253,15 +259,21 @@ export class BackfilledTable {
   }
 
   private encodedRows(): readonly KeyValue[] {
-    const { encodeRow } = this.code.load('#labs/lab6a/row-codec');
     return [...this.rows.values()].map((row) => {
-      if (!this.encoded.has(row)) {
-        const length = this.imageBytes(row.id);
-        const columns = [...storedRow(row).row, length === 0 ? undefined : new Uint8Array(length)];
-        this.encoded.set(row, { key: rowKey(TABLE, this.handleOf(row.id)), value: encodeRow(columns) });
-      }
+      if (!this.encoded.has(row)) this.encoded.set(row, this.encode(row));
       return this.encoded.get(row)!;
     });
+  }
+
+  private encode(row: NumberRow): KeyValue {
+    const { encodeRow } = this.code.load('#labs/lab6a/row-codec');
+    const [key, length] = [rowKey(TABLE, this.handleOf(row.id)), row.written === 0 ? this.imageBytes(row.id) : 0];
+    if (length === 0) return { key, value: encodeRow([...storedRow(row).row, undefined]) };
+    this.wideRows.set(keyId(key), row);
+    const shape = `${row.v} ${length}`;
+    if (!this.wideValues.has(shape))
+      this.wideValues.set(shape, encodeRow([...storedRow(row).row, new Uint8Array(length)]));
+    return { key, value: this.wideValues.get(shape)! };
   }
 
   private commit(added: readonly NumberRow[], others: readonly number[], beganAt: number): boolean {

@@ -1,5 +1,6 @@
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { padded } from '#grader/parts/scenarios/padded-tests';
+import { PADDING } from '#harness/scenario/padding';
 
 import { backfilledRows, rowsThatChange } from './backfill';
 import { deadOwner, returningOwner } from './dead-owner';
@@ -20,7 +21,7 @@ export const tests: readonly GradedTest[] = [
   waitingForNodes,
   backfilledRows,
   rowsThatChange,
-  padded(jobSteps),
+  padded(jobSteps, [PADDING]),
   slowNode,
   slowTransactions,
   uniqueIndex,

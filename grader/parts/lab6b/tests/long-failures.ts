@@ -5,7 +5,7 @@
 import { loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, padding } from '#harness/scenario/padding';
+import { padding } from '#harness/scenario/padding';
 import { RunFailed } from '#harness/verdict/verdict';
 import { quantity } from '#kit/quantity';
 import { SqlError } from '#kit/sql/errors';
@@ -38,13 +38,13 @@ export async function failForLong(context: ScenarioContext, { kind, call, error 
   const code = await loadCode(context);
   const { runIndexJob } = code.load('#labs/lab6b/index-jobs');
   const job = { ...INDEX, kind };
-  const schema = new SharedSchema(job, new SchemaPadding(context, 'b'), code.subject('job'), undefined);
+  const schema = new SharedSchema(job, new SchemaPadding(context, 'b', 0), code.subject('job'), undefined);
   // As in the server, a node has one host for all of its calls.
   const { host } = schema;
   const working = host[call];
   const failure = error();
   Object.assign(host, { [call]: () => Promise.reject(failure) });
-  const attempts = 1 + padding(context, 'more failed attempts', MANY);
+  const attempts = 1 + padding(context, 'more failed attempts');
   for (let attempt = 1; attempt <= attempts; attempt++) {
     const found = await runIndexJob(host, job).catch((thrown: unknown) => thrown);
     if (RunFailed.is(found)) throw found;

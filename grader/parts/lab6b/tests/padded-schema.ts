@@ -26,10 +26,13 @@ export class SchemaPadding {
   private readonly jobs: readonly SchemaJob[];
   private readonly padded = new WeakMap<Schema, Schema>();
 
-  /** @param owner of the other jobs, which delete tables that are gone */
-  constructor(context: ScenarioContext, owner: string) {
+  /**
+   * @param owner of the other jobs, which delete tables that are gone
+   * @param largest limits the number of items of each kind
+   */
+  constructor(context: ScenarioContext, owner: string, largest = MANY) {
     const listOf = <Item>(name: string, max: number, itemOf: (id: number) => Item): readonly Item[] =>
-      frozen(Array.from({ length: padding(context, name, max) }, (_, i) => itemOf(FIRST_ID + i)));
+      frozen(Array.from({ length: padding(context, name, Math.min(max, largest)) }, (_, i) => itemOf(FIRST_ID + i)));
     const table = numbersTable(1);
     this.nodes = listOf('other nodes', MANY, (id) => `other ${id}`);
     this.tables = listOf('other tables', MANY, (id) => ({ ...table, id, name: `other_${id}` }));

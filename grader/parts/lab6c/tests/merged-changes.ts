@@ -5,7 +5,7 @@ import { Draws } from '#grader/parts/scenarios/draws';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { millWheel } from '#grader/parts/scenarios/references';
-import { PADDING, padding } from '#harness/scenario/padding';
+import { MANY, PADDING, padding } from '#harness/scenario/padding';
 import { type Purpose, purpose } from '#harness/simulation/choices/choices';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { EMPTY_BYTES } from '#kit/bytes';
@@ -38,7 +38,7 @@ export const oneOrder = gradedTest('lab6c', 'one-order', {
   async run(context) {
     for (const part of [wholeTransactions, orderOfNumbers, laterStart, orderOfBytes, manyChanges, twoMergers])
       await context.part(part);
-    await context.part(manyRanges);
+    for (const part of [manyRanges, longBacklog, largeTransaction]) await context.part(part);
   },
 });
 
@@ -130,6 +130,40 @@ async function manyChanges(context: ScenarioContext): Promise<void> {
   merger.expectTake([], 0n, 'order of changes', `${why} Nothing is known of the other keys.`);
   merger.add({}, changes, resolved);
   merger.expectTake(history, resolved, 'order of changes', `${why} An answer for all keys has repeated them.`);
+}
+
+/**
+ * Many transactions wait for a slow range. They arrive in several answers, so that a merger that compares each change
+ * with all waiting ones does not time out.
+ */
+async function longBacklog(context: ScenarioContext): Promise<void> {
+  const merger = CheckedMerger.of(context, await loadCode(context));
+  const history = longHistory(context).slice(0, -1);
+  for (let first = 0; first < history.length; first += MANY) {
+    const page = history.slice(first, first + MANY).flatMap(({ changes }) => changes);
+    merger.add(keys('', 'm'), page, page.at(-1)!.commitTimestamp);
+    context.simulation.reportProgress();
+  }
+  const resolved = history.at(-2)!.commitTimestamp;
+  merger.add(keys('m', ''), [], resolved);
+  const why = `The keys before "m" have ${history.length} transactions. The others are known up to the last but one.`;
+  merger.expectTake(history.slice(0, -1), resolved, 'order of changes', why);
+}
+
+/** The changes of one large transaction arrive from several regions, the last keys first. */
+async function largeTransaction(context: ScenarioContext): Promise<void> {
+  const merger = CheckedMerger.of(context, await loadCode(context));
+  const large = longHistory(context).at(-1)!;
+  const { changes, commitTimestamp } = large;
+  for (let end = changes.length; end > 0; end -= MANY) {
+    merger.expectTake([], 0n, 'order of changes', 'Nothing is known of the first keys.');
+    const page = changes.slice(Math.max(0, end - MANY), end);
+    const range = { ...(end > MANY && { start: page[0]!.key }), ...(changes[end] && { end: changes[end]!.key }) };
+    merger.add(range, page, commitTimestamp);
+    context.simulation.reportProgress();
+  }
+  const why = `All regions have answered. One transaction has written ${changes.length} keys.`;
+  merger.expectTake([large], commitTimestamp, 'order of changes', why);
 }
 
 /** Many ranges answer, each up to a timestamp of its own, and one range stays silent until the end. */

@@ -24,7 +24,7 @@ import { bytesOf } from '#kit/bytes';
 import { type ExpectedChange, changeAt, isSameChange } from './scenarios/compare-changes';
 import { FeedRegion } from './scenarios/feed-region';
 import { followRandomRegion } from './scenarios/random-region';
-import { otherKeys, valueToExceedPage } from './scenarios/source-history';
+import { otherKeys, valueToExceedBatch } from './scenarios/source-history';
 import { twoRegions } from './several-feeds';
 
 const DEFAULTS = { ...SCRIPTED_DEFAULTS, references: percolator('section 2.2') };
@@ -84,7 +84,7 @@ async function history(context: ScenarioContext): Promise<void> {
 async function manyKeys(context: ScenarioContext): Promise<void> {
   const others = otherKeys(padding(context, 'other keys'));
   const later = Array.from({ length: padding(context, 'later records of a key', MANY) }, (_, i) => BigInt(100 + 2 * i));
-  const value = valueToExceedPage(MANY);
+  const value = valueToExceedBatch(MANY);
   const records = [
     ...others.map((key) => committed(key, WriteKind.Delete, 33n, 34n)),
     ...later.flatMap((start) => committedPut('b', value, start, start + 1n)),

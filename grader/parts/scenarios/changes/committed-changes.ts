@@ -28,9 +28,7 @@ export function* changesOn(tree: MemTree): Generator<Change> {
 }
 
 export function transactionsOf(changes: readonly Change[]): readonly ChangedTransaction[] {
-  const transactions = new Map<bigint, Change[]>();
-  for (const change of changes)
-    transactions.set(change.commitTimestamp, [...(transactions.get(change.commitTimestamp) ?? []), change]);
+  const transactions = Map.groupBy(changes, ({ commitTimestamp }) => commitTimestamp);
   const ordered = [...transactions].sort(([left], [right]) => (left < right ? -1 : 1));
   return ordered.map(([commitTimestamp, own]) => ({
     startTimestamp: own[0]!.startTimestamp,

@@ -4,9 +4,9 @@
  */
 import { committed, lockedBy, storedValue, unlocked } from '#grader/parts/scenarios/mvcc/records';
 import { check } from '#harness/scenario/check';
-import { among } from '#harness/scenario/padding';
+import { MANY, among } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { bytesOf, compareBytes, keyId } from '#kit/bytes';
+import { bytesOf, compareBytes, equalBytes, keyId } from '#kit/bytes';
 import type { RegionChanges, RegionFeedOptions } from '#kit/changes/region-feed-host';
 import type { EngineIterator, EngineSnapshot, KeyValue, WriteBatch, WriteOperation } from '#kit/engine';
 import { MemTree, type MemTreeCursor } from '#kit/engines/mem-tree';
@@ -16,9 +16,11 @@ import { WriteKind, decodeWrite } from '#kit/mvcc/write';
 import { quantity } from '#kit/quantity';
 import { printTimestamp } from '#kit/timestamp';
 
+import { valueToExceedBatch } from './source-history';
+
 /** The other keys begin with these bytes, also after their encoding. They sort before the keys "a" to "z". */
 const PREFIX = bytesOf('!other');
-const VALUE = new Uint8Array(1_024).fill(0x78);
+const VALUE = valueToExceedBatch(MANY);
 
 /** Each round writes all other keys, so only the first transactions, locks and backlogs of a region get padding. */
 const ROUNDS_MAX = { commits: 2, locks: 3, backlogs: 8 };
@@ -112,8 +114,8 @@ export class RegionPadding {
   filter({ from, skipsCopies }: RegionFeedOptions): (found: RegionChanges) => RegionChanges {
     const returned = new Map<bigint, Set<string>>();
     return ({ changes, resolved }) => {
-      for (const { key, commitTimestamp } of changes)
-        if (isOther(key))
+      for (const { key, value, commitTimestamp } of changes)
+        if (isOther(key) && (value === undefined || equalBytes(value, VALUE)))
           returned.set(commitTimestamp, (returned.get(commitTimestamp) ?? new Set<string>()).add(keyId(key)));
       for (const [commit, origin] of this.commits) {
         if (commit <= from || commit > resolved || (skipsCopies && origin !== undefined)) continue;
@@ -124,7 +126,7 @@ export class RegionPadding {
           () =>
             `The transaction that committed at ${printTimestamp(commit)} has also written ` +
             `${quantity(this.keys.length, 'other key')}. next() returned the resolved timestamp ` +
-            `${printTimestamp(resolved)}, so expected all these changes by now, found ${count}.`,
+            `${printTimestamp(resolved)}, so expected all these changes and their values by now, found ${count}.`,
           alwaysUnsafe,
         );
       }

@@ -1,4 +1,3 @@
-import { PAGE_BYTES } from '#cluster/changes/feed-session';
 import { drawKeys, drawValue } from '#grader/parts/scenarios/awkward-data';
 import { Draws } from '#grader/parts/scenarios/draws';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
@@ -8,6 +7,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeCode } from '#harness/scenario/node-code';
 import { bytesOf, copyBytes } from '#kit/bytes';
 import type { Change, ChangedTransaction } from '#kit/changes/change';
+import { MAX_BATCH_BYTES } from '#kit/limits';
 import { transactionsOf } from '#grader/parts/scenarios/changes/committed-changes';
 
 const KEY: Purpose = purpose('changes: key');
@@ -74,20 +74,23 @@ export function otherKeys(count: number): readonly string[] {
   return Array.from({ length: count }, (_, i) => `${10_000 + i}`);
 }
 
-/** A value so large that `count` of them have more bytes than a page of a real feed. */
-export function valueToExceedPage(count: number): Uint8Array {
-  return new Uint8Array(Math.ceil((1.1 * PAGE_BYTES) / count)).fill('x'.charCodeAt(0));
+/** A value so large that `count` of them have more bytes than a batch of a store, and than a page of a real feed. */
+export function valueToExceedBatch(count: number): Uint8Array {
+  return new Uint8Array(Math.ceil((1.02 * MAX_BATCH_BYTES) / count)).fill('x'.charCodeAt(0));
 }
 
 /**
  * Many transactions on the key "a", and then one transaction with many keys, which ends by deleting "a". Each of the
- * two has the run's padding, up to `largest`.
+ * two has the run's padding, up to `largest`, and then more bytes than a batch of a store.
  */
 export function longHistory(context: ScenarioContext, largest = PADDING_MAX): readonly ChangedTransaction[] {
   const count = 12 + padding(context, 'other transactions', largest);
-  const small = Array.from({ length: count }, (_, i) => change('a', `${i}`, BigInt(10 + 2 * i), BigInt(11 + 2 * i)));
+  const value = valueToExceedBatch(largest);
+  const small = Array.from({ length: count }, (_, i) => ({
+    ...change('a', `${i}`, BigInt(10 + 2 * i), BigInt(11 + 2 * i)),
+    ...(i >= 12 && { value: value.subarray(i % 7) }),
+  }));
   const [start, commit] = [4n, BigInt(11 + 2 * count)];
-  const value = valueToExceedPage(largest);
   const others = otherKeys(padding(context, 'other keys', largest)).map((key) => ({
     ...change(key, '', start, commit),
     value,
