@@ -1,8 +1,8 @@
 import { printBoth } from '#harness/checkers/difference';
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
-import type { RawNode } from '#cluster/raw-node';
 import { similarKeysUpTo, sortedDistinct } from '#grader/parts/scenarios/awkward-data';
 import { checkBytes } from '#harness/scenario/check';
+import type { ScenarioContext } from '#harness/scenario/context';
 import { PADDING } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
@@ -22,21 +22,18 @@ export const batchInOrder = gradedTest('lab1', 'batch-in-order', {
   settings: [PADDING],
   references: '',
   docsAnchor: 'atomicity',
-  casesAreParts: false,
-  async cases(context) {
-    const { store, node } = await startedNode(context);
-    const client = new AnsweredClient(context, store, 'changes of a batch');
-    return [
-      testCase('If a batch changes a key twice, the last change wins', () => lastChangeWins(node, client)),
-      testCase('A batch keeps similar keys apart, in each column family', () => changesSimilarKeys(node, client)),
-      testCase('A large batch follows the same rules, and many requests get right answers', handlesManyItems, {
-        onlyWith: PADDING,
-      }),
-    ];
-  },
+  cases: () => [
+    testCase('If a batch changes a key twice, the last change wins', lastChangeWins),
+    testCase('A batch keeps similar keys apart, in each column family', changesSimilarKeys),
+    testCase('A large batch follows the same rules, and many requests get right answers', handlesManyItems, {
+      onlyWith: PADDING,
+    }),
+  ],
 });
 
-async function lastChangeWins(node: RawNode, client: AnsweredClient): Promise<void> {
+async function lastChangeWins(context: ScenarioContext): Promise<void> {
+  const { store, node } = await startedNode(context);
+  const client = new AnsweredClient(context, store, 'changes of a batch');
   await node.storage.write([]);
   await node.storage.write([put('again', 'before')]);
   await node.storage.write([
@@ -63,15 +60,16 @@ const KEYS = sortedDistinct(PAIRS.flat());
 /** The keys that occur only as the second key of a pair. (A key can be in several pairs.) */
 const SECOND_KEYS = KEYS.filter((key) => !PAIRS.some(([first]) => equalBytes(first, key)));
 
-/** Column families that the rest of the test does not write to. */
 const FAMILIES = ['write', 'raft'] as const;
 
 /** Each batch changes both keys of each pair, in two families. */
-async function changesSimilarKeys({ storage }: RawNode, client: AnsweredClient): Promise<void> {
+async function changesSimilarKeys(context: ScenarioContext): Promise<void> {
+  const { store, node } = await startedNode(context);
+  const client = new AnsweredClient(context, store, 'changes of a batch');
   const inBoth = (change: (cf: string) => WriteOperation[]): WriteOperation[] => FAMILIES.flatMap(change);
-  await storage.write(inBoth((cf) => KEYS.map((key) => put(key, `first in ${cf}`, cf))));
+  await node.storage.write(inBoth((cf) => KEYS.map((key) => put(key, `first in ${cf}`, cf))));
   for (const cf of FAMILIES) await expectAll(client, cf, KEYS, `first in ${cf}`, 'put both');
-  await storage.write(
+  await node.storage.write(
     inBoth((cf) => KEYS.map((key) => (SECOND_KEYS.includes(key) ? put(key, `second in ${cf}`, cf) : remove(key, cf)))),
   );
   for (const cf of FAMILIES) await expectAll(client, cf, SECOND_KEYS, `second in ${cf}`, 'deleted or put each');

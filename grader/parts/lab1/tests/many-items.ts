@@ -75,7 +75,8 @@ export async function handlesManyItems(context: ScenarioContext): Promise<void> 
   const engine = new RecordedEngine(meter.watch(new MemEngine()));
   const node = await start(context, engine.view());
   const small = withUnevenValues(keysWithPrefixes(padding(context, 'other puts', BATCH_MAX)));
-  const large = largeEntry('large', hasLargest(context, PADDING) ? MAX_BATCH_BYTES + 1 : 1);
+  const mebibytes = hasLargest(context, PADDING) ? context.inputs.size('MiB in one value', MAX_BATCH_BYTES / MIB) : 0;
+  const large = largeEntry('large', mebibytes * MIB + 1);
   const batch = inAllPlaces((place) => rewrites(place).flat(), putsOf('default', [large, ...small]));
   await node.storage.write(rewrittenData());
   await refusesWholeBatch(context, node, batch);

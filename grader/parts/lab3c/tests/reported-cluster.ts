@@ -72,7 +72,8 @@ export class ReportedCluster {
     const count = padding(context, 'other regions', regionsMax);
     if (count === 0) return cluster;
     cluster.crowded = (['before', 'behind'] as const).map((place) => new CrowdedCluster(code.fresh(), place, count));
-    for (const each of cluster.crowded) each.hearFromOthers(earlierCallsMax);
+    const earlier = padding(context, 'earlier heartbeats', earlierCallsMax);
+    for (const each of cluster.crowded) each.hearFromOthers(earlier);
     return cluster;
   }
 
