@@ -16,7 +16,7 @@ import { RecordedEngine, type RecordedWrite } from '#grader/parts/scenarios/stor
 import { checkDone, entriesIn, valueIn } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { check, checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, PADDING, among, hasLargest, padding } from '#harness/scenario/padding';
+import { MANY, among, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { EMPTY_BYTES, bytesOf, compareBytes, equalBytes, printBytes } from '#kit/bytes';
 import type { Engine, KeyValue, WriteOperation } from '#kit/engine';
@@ -75,8 +75,8 @@ export async function handlesManyItems(context: ScenarioContext): Promise<void> 
   const engine = new RecordedEngine(meter.watch(new MemEngine()));
   const node = await start(context, engine.view());
   const small = withUnevenValues(keysWithPrefixes(padding(context, 'other puts', BATCH_MAX)));
-  const mebibytes = hasLargest(context, PADDING) ? context.inputs.size('MiB in one value', MAX_BATCH_BYTES / MIB) : 0;
-  const large = largeEntry('large', mebibytes * MIB + 1);
+  // The large value shrinks with the batch, so the runs that explain a failure are cheap.
+  const large = largeEntry('large', 1 + Math.floor((MAX_BATCH_BYTES * small.length) / BATCH_MAX));
   const batch = inAllPlaces((place) => rewrites(place).flat(), putsOf('default', [large, ...small]));
   await node.storage.write(rewrittenData());
   await refusesWholeBatch(context, node, batch);
