@@ -91,7 +91,7 @@ export async function handlesManyItems(context: ScenarioContext): Promise<void> 
   await node.storage.write(putsOf('default', [large, ...small, ...rewritten]).map(deleteOf));
   await expectScan(node, 1, [], 'after a batch that deletes all keys');
   context.simulation.reportProgress();
-  await answersMany(context, padding(context, 'other requests', isWalking ? KEYS_IF_WALKING : REQUESTS_MAX));
+  await answersMany(context, Math.min(small.length, isWalking ? KEYS_IF_WALKING : REQUESTS_MAX));
 }
 
 /** Whether the requests for the middle key read a large part of the stored entries, from either side of the key. */
