@@ -41,24 +41,25 @@ export class CrowdedCluster {
   private readonly otherCounters: ReadonlyMap<number, StoreCounters>;
   private readonly otherStores: readonly number[];
 
-  /** @param place where the other regions are. On the opposite side, the ranges of the case stay open */
+  /**
+   * @param place where the other regions are. On the opposite side, the ranges of the case stay open
+   * @param earlierCalls the number of other regions that send a heartbeat before the case begins
+   */
   constructor(
     private readonly code: ModuleScope,
     private readonly place: keyof typeof PREFIXES,
     count: number,
+    earlierCalls: number,
   ) {
     while (otherRegions.length < count) otherRegions.push(otherRegion(otherRegions.length));
     this.others = otherRegions.slice(0, count);
     if (counted.count !== count) counted = { count, counters: recount(this.others) };
     this.otherCounters = counted.counters;
     this.otherStores = [...this.otherCounters.keys()];
+    // These calls come while the cluster is small, because a solution may look at all regions in each call.
+    for (const info of this.others.slice(0, earlierCalls)) this.handle(info);
     for (const info of this.others) this.cluster.regions.put(info);
     for (const [storeId, counters] of this.otherCounters) this.cluster.counters.set(storeId, { ...counters });
-  }
-
-  /** The first other regions repeat their heartbeats, so the solution has had as many earlier calls. */
-  hearFromOthers(count: number): void {
-    for (const info of this.others.slice(0, count)) this.handle(info);
   }
 
   /** @returns whether the heartbeat was accepted */

@@ -129,6 +129,7 @@ export async function decidesAgain(context: ScenarioContext): Promise<void> {
     expect(decisions.decideNext(input), 1);
     const repeat = decisions.repeater(input);
     for (let call = 2; call <= count; call++) {
+      if (call % MANY === 0) context.simulation.reportProgress();
       const move = repeat();
       expect(move && moveOf(move.regionId, move.fromStore, move.toStore), call);
     }

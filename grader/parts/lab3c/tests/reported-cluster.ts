@@ -71,9 +71,10 @@ export class ReportedCluster {
     const cluster = new ReportedCluster(code);
     const count = padding(context, 'other regions', regionsMax);
     if (count === 0) return cluster;
-    cluster.crowded = (['before', 'behind'] as const).map((place) => new CrowdedCluster(code.fresh(), place, count));
     const earlier = padding(context, 'earlier heartbeats', earlierCallsMax);
-    for (const each of cluster.crowded) each.hearFromOthers(earlier);
+    cluster.crowded = (['before', 'behind'] as const).map(
+      (place) => new CrowdedCluster(code.fresh(), place, count, earlier),
+    );
     return cluster;
   }
 
