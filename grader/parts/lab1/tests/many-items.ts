@@ -16,7 +16,7 @@ import { RecordedEngine, type RecordedWrite } from '#grader/parts/scenarios/stor
 import { checkDone, entriesIn, valueIn } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { check, checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, PADDING, among, hasLargest, padding } from '#harness/scenario/padding';
+import { MANY, among, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { EMPTY_BYTES, bytesOf, compareBytes, equalBytes, printBytes } from '#kit/bytes';
 import type { Engine, KeyValue, WriteOperation } from '#kit/engine';
@@ -58,12 +58,25 @@ const BATCH_MAX = 11_000;
 /** One connection can have 4,096 unanswered requests. */
 const REQUESTS_MAX = 4_200;
 
+/**
+ * Replaces most values with views of one buffer, which have different lengths and bytes. Every fifth value is empty.
+ * `BATCH_MAX` of them have more than `MAX_BATCH_BYTES`.
+ */
+function withUnevenValues(entries: readonly KeyValue[]): KeyValue[] {
+  const bytes = new Uint8Array(8_192).map((_, i) => i % 251);
+  return entries.map(({ key, value }, i) => {
+    const lengths = [200 + (i % 50), 1_800 + (i % 200), 5_700 + (i % 300), 0];
+    return { key, value: i % 5 === 0 ? value : bytes.subarray(i % 251).subarray(0, lengths[(i % 5) - 1]) };
+  });
+}
+
 export async function handlesManyItems(context: ScenarioContext): Promise<void> {
   const meter = new DiskMeter(context.simulation);
   const engine = new RecordedEngine(meter.watch(new MemEngine()));
   const node = await start(context, engine.view());
-  const small = keysWithPrefixes(padding(context, 'other puts', BATCH_MAX));
-  const large = largeEntry('large', hasLargest(context, PADDING) ? MAX_BATCH_BYTES + 1 : 1);
+  const small = withUnevenValues(keysWithPrefixes(padding(context, 'other puts', BATCH_MAX)));
+  // The large value shrinks with the batch, so the runs that explain a failure are cheap.
+  const large = largeEntry('large', 1 + Math.floor((MAX_BATCH_BYTES * small.length) / BATCH_MAX));
   const batch = inAllPlaces((place) => rewrites(place).flat(), putsOf('default', [large, ...small]));
   await node.storage.write(rewrittenData());
   await refusesWholeBatch(context, node, batch);
@@ -78,7 +91,7 @@ export async function handlesManyItems(context: ScenarioContext): Promise<void> 
   await node.storage.write(putsOf('default', [large, ...small, ...rewritten]).map(deleteOf));
   await expectScan(node, 1, [], 'after a batch that deletes all keys');
   context.simulation.reportProgress();
-  await answersMany(context, padding(context, 'other requests', isWalking ? KEYS_IF_WALKING : REQUESTS_MAX));
+  await answersMany(context, Math.min(small.length, isWalking ? KEYS_IF_WALKING : REQUESTS_MAX));
 }
 
 /** Whether the requests for the middle key read a large part of the stored entries, from either side of the key. */

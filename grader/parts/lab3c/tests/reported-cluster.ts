@@ -71,8 +71,10 @@ export class ReportedCluster {
     const cluster = new ReportedCluster(code);
     const count = padding(context, 'other regions', regionsMax);
     if (count === 0) return cluster;
-    cluster.crowded = (['before', 'behind'] as const).map((place) => new CrowdedCluster(code.fresh(), place, count));
-    for (const each of cluster.crowded) each.hearFromOthers(earlierCallsMax);
+    const earlier = padding(context, 'earlier heartbeats', earlierCallsMax);
+    cluster.crowded = (['before', 'behind'] as const).map(
+      (place) => new CrowdedCluster(code.fresh(), place, count, earlier),
+    );
     return cluster;
   }
 
@@ -142,6 +144,11 @@ export class ReportedCluster {
     });
     this.notes.simulation.reportProgress();
     return result;
+  }
+
+  /** Like `report`, but much faster, because it checks and records nothing. */
+  repeat(info: RegionInfo): boolean {
+    return this.solution.handleRegionHeartbeat(this.cluster, info);
   }
 
   /**
