@@ -13,11 +13,13 @@ import {
   valuesOf,
 } from '#grader/parts/scenarios/mvcc/extreme-data';
 import { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
+import { runsOfPuts } from '#grader/parts/scenarios/mvcc/padded-reader';
 import {
   committed,
   committedPut,
   lockedBy,
   removedValue,
+  rolledBack,
   storedValue,
   unlocked,
 } from '#grader/parts/scenarios/mvcc/records';
@@ -58,22 +60,28 @@ export async function writesEveryKey(context: ScenarioContext, changes: readonly
   reader.close();
 }
 
-/** Reads the lock of each key, and calls the other functions for the first keys. No call may change a result. */
-export async function readsEveryKey(context: ScenarioContext, all: readonly KeyChange[]): Promise<void> {
-  const changes = all.slice(0, FIRST_CHANGES);
-  const region = await MvccRegion.start(context, [...valuesOf(changes), ...commitsOf(changes), ...locksOf(all, LATER)]);
-  const [earlier, writer, reader] = [
-    new ScriptedTransaction(region, EARLIER),
-    new ScriptedTransaction(region, START),
-    new ScriptedTransaction(region, COMMIT),
-  ];
-  for (const { key, value, kind } of changes) {
+/**
+ * Calls each function that reads for each key. No call may change a result. Most keys have older records too, so that
+ * the keys of the largest prewrite have more than 16,000 records.
+ */
+export async function readsEveryKey(context: ScenarioContext, changes: readonly KeyChange[]): Promise<void> {
+  const older = changes.flatMap(({ key }, i) =>
+    i % 10 === 0 ? [] : [rolledBack(key, 5n), committed(key, WriteKind.Delete, 3n, 4n), rolledBack(key, 1n)],
+  );
+  const records = [...older, ...valuesOf(changes), ...commitsOf(changes), ...locksOf(changes, LATER)];
+  const isLarge = changes.length > FIRST_CHANGES;
+  const region = await MvccRegion.start(context, isLarge ? [] : records);
+  const offDisk = isLarge ? { disk: region.store.disk.tree, runs: runsOfPuts(records) } : undefined;
+  const open = (start: bigint): ScriptedTransaction => new ScriptedTransaction(region, start, undefined, offDisk);
+  const [earlier, writer, reader] = [open(EARLIER), open(START), open(COMMIT)];
+  for (const change of changes) {
+    const { key, value, kind } = change;
     const write = { kind, startTimestamp: START, commitTimestamp: COMMIT };
     await reader.expectValue(key, kind === WriteKind.Put ? value : undefined);
     await writer.expectCurrentWrite(key, write);
     await writer.expectMostRecentWrite(key, write);
+    await reader.expectLock(key, lockFor(changes, change, LATER));
   }
-  for (const change of all) await reader.expectLock(change.key, lockFor(all, change, LATER));
   // `START` is before the commit, so it sees no value. `EARLIER` has written nothing.
   for (const { key } of changes.slice(0, 20)) {
     await writer.expectValue(key, undefined);

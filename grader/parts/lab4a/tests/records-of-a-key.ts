@@ -7,6 +7,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { PADDING, padding } from '#harness/scenario/padding';
 import { WriteKind } from '#kit/mvcc/write';
 import { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
+import { PADDED_EVENTS_MAX } from '#grader/parts/scenarios/mvcc/real-sizes';
 import { committed, committedPut, lockedBy, rolledBack } from '#grader/parts/scenarios/mvcc/records';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
 
@@ -57,6 +58,7 @@ export const ownRecord = gradedTest('lab4a', 'own-record', {
   title: "currentWrite returns only the transaction's own record. The record can have any kind",
   points: 3,
   settings: [PADDING, EXTREME_KEYS, ALL_FIELDS],
+  maxEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-record-of-the-transaction',

@@ -14,13 +14,19 @@ import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import { type CommittedWrite, decodeWrite } from '#kit/mvcc/write';
 import { describeBatch } from '#kit/store/describe-record';
 import { printTimestamp } from '#kit/timestamp';
-import type { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
+import { type MvccRegion, describeRecordsOf } from '#grader/parts/scenarios/mvcc/mvcc-region';
 import { paddedHistory } from '#grader/parts/scenarios/mvcc/padded-history';
-import { type EntryRun, cursorsOf, paddedReader } from '#grader/parts/scenarios/mvcc/padded-reader';
+import {
+  type EntryRun,
+  type PaddedData,
+  cursorsOf,
+  paddedReader,
+  wholeTree,
+} from '#grader/parts/scenarios/mvcc/padded-reader';
 import { SMALL_CASE_MAX, keysOn } from '#grader/parts/scenarios/mvcc/situations';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, hasPadding, padding } from '#harness/scenario/padding';
-import { MemTree } from '#kit/engines/mem-tree';
+import type { MemTree } from '#kit/engines/mem-tree';
 import { decodeVersionKey, versionRange } from '#kit/mvcc/keys';
 import type { Modules } from '#harness/simulation/modules';
 import { type CallNote, returns } from '#harness/trace/facts';
@@ -44,24 +50,29 @@ export class ScriptedTransaction {
   private readonly rechecks: (() => void)[] = [];
   private readonly padding: readonly EntryRun[];
 
-  /** @param fault makes reads of the transaction fail. Default: all succeed */
+  /**
+   * @param fault makes reads of the transaction fail. Default: all succeed
+   * @param offDisk the records of a case with thousands of calls. The disk and the report would be too slow for it
+   */
   constructor(
     private readonly region: MvccRegion,
     startTimestamp: bigint,
     private readonly fault?: ReadFault,
+    private readonly offDisk?: PaddedData,
   ) {
     const transaction = region.transaction(startTimestamp);
     const { context, store } = region;
-    this.padding = paddingOf(context, store.disk.tree, startTimestamp);
-    const data = { disk: store.disk.tree, otherKeys: MemTree.empty(), runs: this.padding };
+    this.padding = offDisk ? [] : paddingOf(context, store.disk.tree, startTimestamp);
+    const data = offDisk ?? { disk: store.disk.tree, runs: this.padding };
     const reader =
-      this.padding.length === 0 ? transaction.reader : paddedReader(context.simulation, transaction.reader, data);
+      data.runs.length === 0 ? transaction.reader : paddedReader(context.simulation, transaction.reader, data);
     this.transaction = { ...transaction, reader: fault?.wrap(reader) ?? reader };
     const notes = region.subject(`transaction ${printTimestamp(startTimestamp)}`, 'transaction');
     const state = (): { batch: string } => ({
       batch: this.transaction.batch.length === 0 ? '' : describeBatch(this.transaction.batch),
     });
-    this.functions = notes.traced({ ...region.load('#labs/lab4a/mvcc') }, CALLS, state);
+    const functions = region.load('#labs/lab4a/mvcc');
+    this.functions = offDisk ? functions : notes.traced({ ...functions }, CALLS, state);
   }
 
   async expectLock(key: Data, expected: Lock | undefined): Promise<void> {
@@ -114,7 +125,8 @@ export class ScriptedTransaction {
         sameFields(expected, found, select),
         property,
         () => {
-          const records = this.region.recordsOf(dataBytes(key)).join('\n') || 'nothing';
+          const tree = this.offDisk ? wholeTree(this.offDisk) : this.region.store.disk.tree;
+          const records = describeRecordsOf(tree, dataBytes(key)).join('\n') || 'nothing';
           const call =
             `${name} ${printBytes(dataBytes(key))} in transaction ` + printTimestamp(this.transaction.startTimestamp);
           const when = this.fault === undefined ? '' : `, ${this.fault.describe()}`;

@@ -26,6 +26,7 @@ import {
   keysIn,
   paddedKeys,
   recordsOfKeys,
+  withLongKeys,
 } from '#grader/parts/scenarios/mvcc/padded-keys';
 import { PREWRITE_KEYS, REQUEST_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import { committedPut, lockedBy, rolledBack, unlocked } from '#grader/parts/scenarios/mvcc/records';
@@ -33,9 +34,9 @@ import { modelOfKey } from '#grader/parts/scenarios/mvcc/region-model';
 import { MUCH_LATER } from '#grader/parts/scenarios/mvcc/timestamps';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { ABORT, SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
-import { expectAmongPadding } from '#grader/parts/scenarios/transactions/padded-requests';
+import { expectAgainAndAgain, expectAmongPadding } from '#grader/parts/scenarios/transactions/padded-requests';
 import { prewriteErrors } from '#grader/parts/scenarios/transactions/prewrite-errors';
-import { commitOf, lockOnly, prewriteOf, put, remove } from '#grader/parts/scenarios/transactions/requests';
+import { commitOf, getAt, lockOnly, prewriteOf, put, remove } from '#grader/parts/scenarios/transactions/requests';
 import { equalValues } from '#harness/checkers/difference';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { padding } from '#harness/scenario/padding';
@@ -43,7 +44,13 @@ import { bytesOf } from '#kit/bytes';
 import { MemTree } from '#kit/engines/mem-tree';
 import { locked, writeConflict } from '#kit/mvcc/key-errors';
 import { WriteKind } from '#kit/mvcc/write';
-import type { CommitRequest, Mutation, PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
+import {
+  type CommitRequest,
+  GetResponse,
+  type Mutation,
+  type PrewriteRequest,
+  type PrewriteResponse,
+} from '#kit/wire/kvrpc';
 
 const toPut = (state: KeyState): KeyState => ({ ...state, name: `${state.name}, to put`, wanted: WriteKind.Put });
 const toLock = (state: KeyState): KeyState => ({ ...state, name: `${state.name}, to lock`, wanted: WriteKind.Lock });
@@ -124,17 +131,6 @@ interface Mixture {
   readonly usual: KeyState;
 }
 
-/** Each key must get the lock of its own mutation, and all of them in one batch. */
-export async function locksEachKindOfMany(context: ScenarioContext): Promise<void> {
-  const keys = paddedKeys([OWN_PUT], OWN_DELETE, padding(context, 'other keys', REQUEST_KEYS));
-  await expectAmongPadding(await CheckedRegion.start(context), 'kvPrewrite', prewriteOfKeys(keys), {
-    keys,
-    response: { errors: [] },
-    writes: recordsOfKeys(keys),
-    property: 'prewrite',
-  });
-}
-
 export async function prewritesTheRest(context: ScenarioContext, { special, usual }: Mixture): Promise<void> {
   const keys = paddedKeys(special, usual, padding(context, 'other keys', PREWRITE_KEYS));
   const region = await CheckedRegion.start(context, recordsOfKeys(keys));
@@ -174,7 +170,8 @@ export async function oneKeyCannotCommit(context: ScenarioContext, usual: KeySta
 }
 
 export async function rolledBackMeanwhile(context: ScenarioContext): Promise<void> {
-  const keys = paddedKeys([ROLLED_BACK], OWN_DELETE, padding(context, 'other keys', REQUEST_KEYS));
+  const count = padding(context, 'other keys', REQUEST_KEYS);
+  const keys = withLongKeys(paddedKeys([ROLLED_BACK], OWN_DELETE, count), count);
   const records = keys.flatMap(({ key }) => OWN_DELETE.records(key));
   const region = await CheckedRegion.start(context, records);
   const { key } = keys.findLast(({ isPadding }) => !isPadding)!;
@@ -189,8 +186,8 @@ export async function rolledBackMeanwhile(context: ScenarioContext): Promise<voi
 
 /** The value and the commit record of transaction 20 lie behind the records of many other transactions. */
 export async function commitBehindManyRecords(context: ScenarioContext): Promise<void> {
-  const history = idleHistory('k', padding(context, 'newer records'));
-  const region = await CheckedRegion.start(context, [...committedPut('k', 'v', 20n, 25n), ...history]);
+  const region = await CheckedRegion.start(context, committedPut('k', 'v', 20n, 25n));
+  region.region.addPadding(idleHistory('k', padding(context, 'newer records')), 'repeated requests');
   await region.expectCommit(commitOf(20n, 25n, 'k'), [], 'repeated requests');
   for (const version of [25n, MUCH_LATER]) await region.expectGet(version, 'k', 'v');
 }
@@ -209,11 +206,15 @@ export async function conflictBehindManyRollbacks(context: ScenarioContext): Pro
 export async function lockOutlastsRequests(context: ScenarioContext): Promise<void> {
   const lock = { primary: bytesOf('k'), startTimestamp: 10n, ttlMs: 3000, kind: WriteKind.Delete };
   const region = await CheckedRegion.start(context, [...OLD_VALUE.records(lock.primary), lockedBy('k', 10n, lock)]);
-  const [attempts, errors] = [padding(context, 'attempts', REQUEST_KEYS), [locked(lock.primary, lock)]];
-  for (let i = 0; i < attempts; i++) {
-    await region.expectLocked(MUCH_LATER, 'k', lock);
-    await region.expectPrewriteRefused(prewriteOf(MUCH_LATER, [put('k', 'new')]), errors, 'write conflicts');
-  }
+  const error = locked(lock.primary, lock);
+  await expectAgainAndAgain(region, 'kvGet', () => getAt(MUCH_LATER, 'k'), {
+    response: GetResponse.create({ error }),
+    property: 'reads of locked keys',
+  });
+  await expectAgainAndAgain(region, 'kvPrewrite', () => prewriteOf(MUCH_LATER, [put('k', 'new')]), {
+    response: { errors: [error] },
+    property: 'write conflicts',
+  });
 }
 
 /** A locked key gets the mutation that has locked it. Most others are deleted, which is faster than a put. */

@@ -31,7 +31,6 @@ import {
   PARTLY_PREWRITTEN,
   conflictBehindManyRollbacks,
   lockOutlastsRequests,
-  locksEachKindOfMany,
   obstaclesAmongNewKeys,
   obstaclesAmongOwnLocks,
   prewritesTheRest,
@@ -49,7 +48,6 @@ export const prewriteLocks = gradedTest('lab4b', 'prewrite-locks', {
   docsAnchor: 'prewrite',
   cases: () => [
     testCase('kvPrewrite locks each key, and stores the values of puts', locksEachKind, { each: BASES }),
-    testCase('kvPrewrite locks many keys in one batch', locksEachKindOfMany, { onlyWith: PADDING }),
     testCase('kvPrewrite locks similar keys, and stores any bytes unchanged', anyBytes),
     testCase('kvPrewrite locks extreme keys', prewritesEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
     testCase('kvPrewrite locks thousands of keys', prewritesEveryKey, { each: [manyChanges], onlyWith: PADDING }),
@@ -153,6 +151,8 @@ async function conflicts(context: ScenarioContext, base: bigint): Promise<void> 
 export const prewriteLocked = gradedTest('lab4b', 'prewrite-locked', {
   title: 'kvPrewrite refuses a key that is locked by another transaction, no matter which transaction started first',
   points: 2,
+  settings: [PADDING],
+  maxEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: REFERENCES,
   docsAnchor: 'write-conflicts',

@@ -1,4 +1,5 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
+import { PADDED_EVENTS_MAX } from '#grader/parts/scenarios/mvcc/real-sizes';
 import { lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
 import { RunData, TIMESTAMP_OFFSET, TTL_UNIT } from '#grader/parts/scenarios/mvcc/settings';
 import { ALL_FIELDS } from '#grader/parts/scenarios/settings';
@@ -21,7 +22,8 @@ const NOW_MS = 1_767_225_600_000;
 export const expiredLock = gradedTest('lab4c', 'expired-lock', {
   title: 'A status check rolls back a transaction whose primary lock has expired. The lock stays until it expires',
   points: 2,
-  settings: [TIMESTAMP_OFFSET, TTL_UNIT, ALL_FIELDS],
+  settings: [TIMESTAMP_OFFSET, TTL_UNIT, ALL_FIELDS, PADDING],
+  maxEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'expired-locks',

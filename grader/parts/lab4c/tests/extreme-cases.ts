@@ -53,8 +53,8 @@ export async function scansEveryKey(context: ScenarioContext, changesOf: Changes
   await scan(COMMIT, EMPTY_BYTES, changes.length + 1, visible);
   for (const [i, { key }] of visible.slice(0, FEW_CHANGES).entries()) await scan(COMMIT, key, 2, visible.slice(i));
   const first = changes.slice(0, FIRST_CHANGES);
-  await region.write(locksOf(changes, LATER));
-  const locked = first.map((change) => lockedPair(change.key, LATER, lockFor(changes, change)));
+  await region.write(locksOf(first, LATER));
+  const locked = first.map((change) => lockedPair(change.key, LATER, lockFor(first, change)));
   await scan(LATER, EMPTY_BYTES, first.length, locked);
   await scan(COMMIT, EMPTY_BYTES, FEW_CHANGES, visible);
   // All those locks and commits are too new for this scan. It must pass them, and find one lock that is not.

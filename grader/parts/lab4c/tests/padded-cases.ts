@@ -25,13 +25,19 @@ import {
   paddedKeys,
   recordsOfKeys,
   rollbacksOfKeys,
+  withLongKeys,
 } from '#grader/parts/scenarios/mvcc/padded-keys';
-import { REQUEST_KEYS, RESOLVED_LOCKS, SCANNED_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
+import {
+  REQUEST_KEYS,
+  RESOLVED_LOCKS,
+  RESOLVED_LONG_KEYS,
+  SCANNED_KEYS,
+} from '#grader/parts/scenarios/mvcc/real-sizes';
 import { committed, committedPut, lockedBy, rolledBack, unlocked } from '#grader/parts/scenarios/mvcc/records';
 import { MUCH_LATER } from '#grader/parts/scenarios/mvcc/timestamps';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { ABORT, SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
-import { expectAmongPadding } from '#grader/parts/scenarios/transactions/padded-requests';
+import { expectAgainAndAgain, expectAmongPadding } from '#grader/parts/scenarios/transactions/padded-requests';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { padding } from '#harness/scenario/padding';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
@@ -59,11 +65,19 @@ const SCANNED = new Map<KeyState, (key: Uint8Array) => KvPair[]>([
   [REWRITTEN, (key) => [pair(key, 'new')]],
 ]);
 
+const LOCKED_LATER: KeyState = {
+  name: 'to be deleted by 30',
+  records: (key) => [lockedBy(key, 30n, { primary: PRIMARY, kind: WriteKind.Delete })],
+};
+
 /** Deleted keys do not count for the limit, so a scan passes far more of them than of other keys. */
 export async function scansAmongDeletedKeys(context: ScenarioContext): Promise<void> {
-  const keys = scannedKeys(DELETED, padding(context, 'deleted keys', SCANNED_KEYS));
-  const pairs = keys.flatMap(({ key, state }) => SCANNED.get(state)?.(key) ?? []);
-  await expectScan(context, keys, pairs);
+  await expectScan(context, scannedKeys(DELETED, padding(context, 'deleted keys', SCANNED_KEYS)));
+}
+
+/** A store limits only the records that a scan reads. Nothing limits the locks of a later transaction on new keys. */
+export async function scansAmongLaterLocks(context: ScenarioContext): Promise<void> {
+  await expectScan(context, scannedKeys(LOCKED_LATER, padding(context, 'locks of a later transaction')));
 }
 
 /** Each of the states `SCANNED` comes before and behind the padding, which is one unbroken run. */
@@ -73,8 +87,10 @@ function scannedKeys(usual: KeyState, count: number): PaddedKey[] {
 }
 
 /** The limit leaves out the last pair. */
-async function expectScan(context: ScenarioContext, keys: PaddedKey[], pairs: KvPair[]): Promise<void> {
-  const region = await CheckedRegion.start(context, recordsOfKeys(keys));
+async function expectScan(context: ScenarioContext, keys: PaddedKey[]): Promise<void> {
+  const pairs = keys.flatMap(({ key, state }) => SCANNED.get(state)?.(key) ?? []);
+  const region = await CheckedRegion.start(context, recordsOfKeys(keys.filter(({ isPadding }) => !isPadding)));
+  region.region.addPadding(recordsOfKeys(keys.filter(({ isPadding }) => isPadding)), 'keys of a scan');
   const request = { startKey: EMPTY_BYTES, limit: pairs.length - 1, version: 20n };
   await expectAmongPadding(region, 'kvScan', request, {
     keys,
@@ -127,7 +143,8 @@ export async function oneKeyIsCommitted(context: ScenarioContext, usual: KeyStat
 }
 
 export async function committedMeanwhile(context: ScenarioContext): Promise<void> {
-  const keys = paddedKeys([COMMITTED], OWN_DELETE, padding(context, 'other keys', REQUEST_KEYS));
+  const count = padding(context, 'other keys', REQUEST_KEYS);
+  const keys = withLongKeys(paddedKeys([COMMITTED], OWN_DELETE, count), count);
   const records = keys.flatMap(({ key }) => OWN_DELETE.records(key));
   const region = await CheckedRegion.start(context, records);
   const { key } = keys.findLast(({ isPadding }) => !isPadding)!;
@@ -148,10 +165,10 @@ export async function commitBehindManyRecords(context: ScenarioContext): Promise
   const [previous, following] = ['A', ['a\0', 'aa', 'b']];
   const region = await CheckedRegion.start(context, [
     ...committedPut('a', 'by 20', 20n, 25n),
-    ...idleHistory('a', padding(context, 'newer records')),
     ...committedPut('a', 'newest', MUCH_LATER + 1n, MUCH_LATER + 2n),
     ...[previous, ...following].flatMap((key) => committedPut(key, 'old', 1n, 2n)),
   ]);
+  region.region.addPadding(idleHistory('a', padding(context, 'newer records')), 'committed transactions');
   const why = 'Transaction 20 has committed "a" at 25. The newer records belong to other transactions.';
   const status = { primaryKey: bytesOf('a'), lockTs: 20n, currentTs: MUCH_LATER };
   const response = statusWith({ commitVersion: 25n });
@@ -174,15 +191,16 @@ export async function commitBehindManyRecords(context: ScenarioContext): Promise
 export async function lockOutlastsChecks(context: ScenarioContext): Promise<void> {
   const ttlMs = Number.MAX_SAFE_INTEGER;
   const region = await CheckedRegion.start(context, [lockedBy('a', 20n, { ttlMs, kind: WriteKind.Delete })]);
-  const request = { primaryKey: bytesOf('a'), lockTs: 20n, currentTs: MUCH_LATER };
-  const why = 'The lock has not expired, however often readers ask.';
-  const checks = padding(context, 'status checks');
-  for (let i = 0; i < checks; i++)
-    await expectRequest(region, 'kvCheckTxnStatus', request, {
+  await expectAgainAndAgain(
+    region,
+    'kvCheckTxnStatus',
+    () => ({ primaryKey: bytesOf('a'), lockTs: 20n, currentTs: MUCH_LATER }),
+    {
       property: 'expired locks',
       response: statusWith({ lockTtl: ttlMs }),
-      why,
-    });
+      why: 'The lock has not expired, however often readers ask.',
+    },
+  );
 }
 
 /** Transaction 20 has the first and the last lock of the region. Transaction 22 has one lock, behind the padding. */
@@ -190,7 +208,8 @@ export async function resolvesAmongOtherLocks(context: ScenarioContext): Promise
   const options = { primary: PRIMARY, kind: WriteKind.Delete };
   const others = Array.from({ length: padding(context, 'other locks') }, (_, i) => lockedBy(`m ${i}`, 30n, options));
   const own = [lockedBy('a', 20n, options), lockedBy('y', 22n, options), lockedBy('z', 20n, options)];
-  const region = await CheckedRegion.start(context, [...own, ...others]);
+  const region = await CheckedRegion.start(context, own);
+  region.region.addPadding(others, 'resolving locks');
   const expected = {
     keys: ['a', 'y', 'z'].map((name) => ({ key: bytesOf(name), state: OWN_DELETE, isPadding: false })),
     response: SUCCESS,
@@ -211,7 +230,8 @@ export async function resolvesAmongOtherLocks(context: ScenarioContext): Promise
 export async function fewOfManyResolvedMeanwhile(context: ScenarioContext, commitVersion: bigint): Promise<void> {
   const ended = commitVersion === 0n ? ROLLED_BACK : COMMITTED;
   const special = [followedBy(ended, LATER_LOCK), followedBy(ended, LATER_PUT), ended, OWN_PUT, OWN_OLD_LOCK];
-  const keys = paddedKeys(special, OWN_DELETE, padding(context, 'other locks', RESOLVED_LOCKS));
+  const count = padding(context, 'other locks', RESOLVED_LOCKS);
+  const keys = withLongKeys(paddedKeys(special, OWN_DELETE, count), RESOLVED_LONG_KEYS);
   const records = keys.flatMap(({ key, state }) => (state.hasEnded ? OWN_DELETE : state).records(key));
   const region = await CheckedRegion.start(context, records);
   const resolved = keys.filter(({ state }) => state.hasEnded);

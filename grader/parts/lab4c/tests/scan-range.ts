@@ -1,20 +1,20 @@
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { awkwardEntries } from '#grader/parts/scenarios/awkward-data';
 import { extremeChanges, manyChanges } from '#grader/parts/scenarios/mvcc/extreme-data';
-import { PADDED_EVENTS_MAX, SCANNED_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
+import { PADDED_EVENTS_MAX } from '#grader/parts/scenarios/mvcc/real-sizes';
 import { EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 import { committedPut } from '#grader/parts/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING, paddingUpTo } from '#harness/scenario/padding';
+import { PADDING } from '#harness/scenario/padding';
 import { compareBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 
 import { expectRequest } from './expect-request';
 import { scansEveryKey } from './extreme-cases';
-import { scansAmongDeletedKeys } from './padded-cases';
+import { scansAmongDeletedKeys, scansAmongLaterLocks } from './padded-cases';
 
 const ENTRIES = awkwardEntries();
 const KEYS = ENTRIES.map(({ key }) => key);
@@ -24,7 +24,7 @@ const OTHER_STARTS = ['\0\0\0', 'aa', 'abcdefg', 'c', Uint8Array.of(0xff, 0xff, 
 export const scanRange = gradedTest('lab4c', 'scan-range', {
   title: 'A scan begins at the start key and returns keys in ascending order, until it reaches the limit',
   points: 2,
-  settings: [EXTREME_KEYS, paddingUpTo(SCANNED_KEYS)],
+  settings: [EXTREME_KEYS, PADDING],
   maxEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: percolator('section 2.2'),
@@ -35,6 +35,7 @@ export const scanRange = gradedTest('lab4c', 'scan-range', {
     testCase('A scan finds each key among many deleted ones', scansAmongDeletedKeys, { onlyWith: PADDING }),
     testCase('A scan returns extreme keys', scansEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
     testCase('A scan returns thousands of keys', scansEveryKey, { each: [manyChanges], onlyWith: PADDING }),
+    testCase('A scan passes the many locks of a later transaction', scansAmongLaterLocks, { onlyWith: PADDING }),
   ],
 });
 

@@ -1,4 +1,3 @@
-import { RegionReader } from '#cluster/store/service/region-reader';
 import type { OpenRegion } from '#cluster/transactions/latched-store';
 import { violation } from '#harness/verdict/verdict';
 import type { NodeCode } from '#harness/scenario/node-code';
@@ -9,18 +8,20 @@ import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import type { ModuleName, Modules } from '#harness/simulation/modules';
 import { copyMessage } from '#harness/simulation/network/copy-message';
 import { RunningHash } from '#harness/trace/hash';
-import { concatBytes, keyId, printBytes } from '#kit/bytes';
+import type { Property } from '#harness/verdict/property';
+import { concatBytes } from '#kit/bytes';
 import { UINT64_BYTES } from '#kit/codec/uint64';
 import type { Engine, KeyRange, WriteBatch } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
-import { decodeUserKey, lockKey } from '#kit/mvcc/keys';
+import { lockKey } from '#kit/mvcc/keys';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
-import { describeKey, describeRecord } from '#kit/store/describe-record';
-import { RegionRefusal } from '#kit/store/region-errors';
+import { describeRecord } from '#kit/store/describe-record';
 import type { Region } from '#kit/wire/meta';
 import type { CallNote } from '#harness/trace/facts';
 
+import { type EntryRun, checkUnchanged, paddedReader, runsOfPuts } from './padded-reader';
 import { type PaddedRequest, requestPadder } from './padded-request';
+import { LimitedReader, checkingLatches } from './region-guards';
 import {
   type Handler,
   type RequestName,
@@ -37,6 +38,8 @@ interface RegionService extends TransactionRequests {
   readonly engine: Engine;
   /** The keys that requests can read and write. Default: all. */
   region?: Region;
+  /** See `MvccRegion.addPadding`. */
+  padding?: { readonly runs: readonly EntryRun[]; readonly property: Property };
   /** The number of batches that requests have written. */
   batches: number;
   readonly send: MvccRegion['send'];
@@ -120,6 +123,14 @@ export class MvccRegion {
   /** Later requests get the error of a replicated store if they read or write a key outside `region`. */
   limitTo(region: Region): void {
     this.store.service!.region = region;
+  }
+
+  /**
+   * Later requests see these records of other transactions too, and get no other padding. The records are not on the
+   * disk, which is much faster. A request that changes one violates `property`.
+   */
+  addPadding(records: WriteBatch, property: Property): void {
+    this.store.service!.padding = { runs: runsOfPuts(records), property };
   }
 
   /** Writes to the disk, without any handler. */
@@ -208,10 +219,14 @@ async function boot(
   const latches = new Latches();
   const newStore: RegionService['newStore'] = (wrote, padded) => {
     const open = (): Promise<OpenRegion> => {
-      const snapshot = padded?.reader(engine.snapshot(), disk()) ?? engine.snapshot();
+      const [plain, { padding }] = [engine.snapshot(), service];
+      const snapshot = padding
+        ? paddedReader(context.simulation, plain, { disk: disk(), runs: padding.runs })
+        : (padded?.reader(plain, disk()) ?? plain);
       const limited = service.region && new LimitedReader(snapshot, service.region);
       const write = async (batch: WriteBatch): Promise<void> => {
         for (const { cf, key } of batch) limited?.check(cf, key);
+        if (padding) checkUnchanged(padding.runs, batch, padding.property);
         const own = padded?.takeOthers(batch) ?? batch;
         if (own.length === 0) return;
         await engine.write(own, { sync: true });
@@ -227,7 +242,7 @@ async function boot(
   const send: RegionService['send'] = async (name, request, invoke = (run, ...args) => run(...args), turn) => {
     // Equal requests may share their work, and these two look equal although their padding differs.
     const mayShare = (name === 'kvScan' || name === 'kvResolveLock') && running.includes(name);
-    const padded = mayShare ? undefined : pad(name, request, service.region, turn);
+    const padded = mayShare || service.padding ? undefined : pad(name, request, service.region, turn);
     // The observer gets a copy, because a handler may change its request.
     const observed = observer?.begin(name, copyMessage(request, new RunningHash()));
     // Load each module on its first request, because the student may not have written later parts yet.
@@ -249,52 +264,6 @@ async function boot(
   };
   const service: RegionService = { ...makeRequests(send), send, code, engine, newStore, batches: 0 };
   return service;
-}
-
-/** The reader of a replicated store. Its error has another message, because a stored key is hard to read. */
-class LimitedReader extends RegionReader {
-  override async get(cf: string, key: Uint8Array): Promise<Uint8Array | undefined> {
-    this.check(cf, key);
-    return super.get(cf, key);
-  }
-
-  check(cf: string, key: Uint8Array): void {
-    try {
-      this.checkKey(key);
-    } catch (error) {
-      const message = `a request cannot use ${describeKey(cf, key)}, because this key is in another region`;
-      throw new RegionRefusal({ ...(error as RegionRefusal).regionError, message });
-    }
-  }
-}
-
-/**
- * Reports a misuse of latches as a violation. The store would throw anyway, but a violation links to the section that
- * explains latches.
- */
-function checkingLatches(store: MvccStore): MvccStore {
-  const checked =
-    <Response>(keys: readonly Uint8Array[] | undefined, request: (transaction: MvccTransaction) => Promise<Response>) =>
-    async (transaction: MvccTransaction): Promise<Response> => {
-      const response = await request(transaction);
-      if (transaction.batch.length === 0) return response;
-      const latched = new Set(keys?.map(keyId));
-      const unlatched = transaction.batch.find(({ key }) => !latched.has(keyId(decodeUserKey(key))));
-      if (unlatched === undefined) return response;
-      const given = keys?.map((key) => printBytes(key)).join(', ');
-      const cause =
-        given === undefined
-          ? 'It has called read(), which takes no latches and is for requests that only read.'
-          : `It has called update() with ${given === '' ? 'no keys' : `the keys ${given}`}.`;
-      throw violation(
-        'latches',
-        `A request writes ${describeKey(unlatched.cf, unlatched.key)} without the latch of this key. ${cause}`,
-      );
-    };
-  return {
-    read: (startTimestamp, request) => store.read(startTimestamp, checked(undefined, request)),
-    update: (startTimestamp, keys, request) => store.update(startTimestamp, keys, checked(keys, request)),
-  };
 }
 
 /** The records of one user key. */

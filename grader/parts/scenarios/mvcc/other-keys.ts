@@ -1,13 +1,17 @@
 /** Chooses the keys that padding adds to a request: their bytes, their places and their states. */
+import { equalValues } from '#harness/checkers/difference';
 import { MANY } from '#harness/scenario/padding';
 import { EMPTY_BYTES, bytesOf, compareBytes, concatBytes } from '#kit/bytes';
+import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';
 import { MAX_TIMESTAMP, decodeUserKey } from '#kit/mvcc/keys';
 import { WriteKind } from '#kit/mvcc/write';
 import { type Mutation, Op } from '#kit/wire/kvrpc';
 import type { Region } from '#kit/wire/meta';
 
 import * as states from './key-states';
-import { REQUEST_KEYS } from './real-sizes';
+import { largeValue } from './large-values';
+import { type EntryRun, runsOfPuts } from './padded-reader';
+import { REQUEST_KEYS, RESOLVED_LONG_KEYS } from './real-sizes';
 import { modelOfKey } from './region-model';
 import { type Layout, type Situation, timestampOf } from './situations';
 import type { RequestName } from './transaction-requests';
@@ -15,6 +19,8 @@ import type { RequestName } from './transaction-requests';
 export interface PaddingPlan extends Situation, Layout {
   /** The number of items of one kind, which is at most `largest`. */
   readonly size: (name: string, largest: number) => number;
+  /** The bytes that the large values of the request have together. */
+  readonly largeBytes: () => number;
   /** It differs from request to request, so that no two have the same other keys. */
   readonly serial: number;
   readonly region: Region | undefined;
@@ -23,6 +29,24 @@ export interface PaddingPlan extends Situation, Layout {
 export interface OtherKey extends states.Target, states.Effect {
   /** Whether the request lists it before the keys of the case. */
   readonly isBefore: boolean;
+}
+
+export interface OtherKeys {
+  /** In ascending order. */
+  readonly others: readonly OtherKey[];
+  /** Their records. */
+  readonly runs: readonly EntryRun[];
+}
+
+/** Everything on which the other keys of a request depend. */
+interface Recipe {
+  readonly name: RequestName;
+  readonly turn: number;
+  readonly prefixes: readonly [Uint8Array, Uint8Array];
+  readonly counts: Readonly<Record<'used' | 'skipped' | 'long' | 'large', number>>;
+  readonly valueBytes: number;
+  readonly lock: Omit<states.Target['lock'], 'kind'>;
+  readonly commitTimestamp: bigint;
 }
 
 interface Choices {
@@ -42,8 +66,6 @@ const CHOICES: Partial<Record<RequestName, Choices>> = {
 };
 
 const KINDS = [WriteKind.Delete, WriteKind.Put, WriteKind.Lock];
-/** In one turn of five, `REQUEST_KEYS` keys have this value, so that the request has more than 1 MiB. */
-const LARGE_VALUE = bytesOf('v'.repeat(4_000));
 const SMALL_VALUE = bytesOf('v');
 /** The share of the other keys that lie before those of the case, by turn. */
 const SHARES_BEFORE = [1, 0.95, 0];
@@ -63,40 +85,76 @@ export function prefixesOf({ request: { startKey }, keys, serial, region }: Padd
   return [extend(first), extend(last)];
 }
 
-/** In ascending order. */
-export function otherKeysOf(plan: PaddingPlan): OtherKey[] {
+/** In one turn of five, many other keys are long, and they share the bytes of the large values. */
+export function isBulky({ turn, hasOtherKeys }: Layout): boolean {
+  return hasOtherKeys && turn % 5 === 0;
+}
+
+/** Races send the same request many times in a row, so it pays to keep the latest keys. Nothing changes them. */
+let latest: { readonly recipe: Recipe; readonly keys: OtherKeys } | undefined;
+
+/** @param hasLargeValue whether a key of the case has the large value. Otherwise the other keys get it */
+export function otherKeysOf(plan: PaddingPlan, hasLargeValue: boolean): OtherKeys {
   const { name, request, keys, disk, turn, hasOtherKeys, size } = plan;
   const choices = CHOICES[name];
   const startTimestamp = timestampOf(request);
   // The states need earlier and later transactions.
   const hasRoom = startTimestamp >= states.EARLIEST_START && startTimestamp < MAX_TIMESTAMP - 1n;
   const isShort = (request.startKey?.length ?? 0) <= SCAN_PREFIX_BYTES_MAX;
-  if (choices === undefined || !hasOtherKeys || !hasRoom || !isShort) return [];
+  if (choices === undefined || !hasOtherKeys || !hasRoom || !isShort) return { others: [], runs: [] };
 
+  const used = size('other keys', choices.largest);
+  const skipped = choices.skipped === undefined ? 0 : size('skipped keys', MANY);
+  const large = isBulky(plan) ? Math.min(used, REQUEST_KEYS) : Number(!hasLargeValue);
+  const long = isBulky(plan) ? Math.min(large, name === 'kvResolveLock' ? RESOLVED_LONG_KEYS : REQUEST_KEYS) : 0;
+  const locks = keys.flatMap((key) => modelOfKey(disk, key).locks);
+  const held = locks.find((lock) => lock.startTimestamp === startTimestamp);
+  const prefixes = prefixesOf(plan);
+  const primary = (request.primaryLock ?? held?.primary ?? keys[0] ?? prefixes[0]).slice();
+  const recipe: Recipe = {
+    name,
+    turn,
+    prefixes,
+    counts: { used, skipped, long, large },
+    valueBytes: large === 0 ? 0 : Math.floor(plan.largeBytes() / large),
+    lock: { primary, startTimestamp, ttlMs: request.lockTtl ?? 3000 },
+    commitTimestamp: request.commitVersion ?? 0n,
+  };
+  if (latest === undefined || !equalValues(latest.recipe, recipe)) {
+    const others = buildKeys(recipe, choices);
+    latest = { recipe, keys: { others, runs: runsOfPuts(others.flatMap(({ records = [] }) => records)) } };
+  }
+  return latest.keys;
+}
+
+function buildKeys(recipe: Recipe, choices: Choices): OtherKey[] {
+  const { turn, prefixes, counts, commitTimestamp } = recipe;
   // A short cut may need keys that are all alike, so only every second turn mixes their states and kinds.
   const pick = <Item>(items: readonly Item[], i: number): Item =>
     items[(turn % 2 === 1 ? i : turn >> 1) % items.length]!;
   const repeat = (items: readonly states.State[], length: number): states.State[] =>
     Array.from({ length }, (_, i) => pick(items, i));
-  const used = repeat(choices.used, size('other keys', choices.largest));
-  const skipped = choices.skipped === undefined ? [] : repeat(choices.skipped, size('skipped keys', MANY));
+  const [used, skipped] = [repeat(choices.used, counts.used), repeat(choices.skipped ?? [], counts.skipped)];
   const all = turn % 4 < 2 ? [...used, ...skipped] : [...skipped, ...used];
   const firstUsed = turn % 4 < 2 ? 0 : skipped.length;
-
-  const locks = keys.flatMap((key) => modelOfKey(disk, key).locks);
-  const held = locks.find((lock) => lock.startTimestamp === startTimestamp);
-  const [before, behind] = prefixesOf(plan);
-  const primary = request.primaryLock ?? held?.primary ?? keys[0] ?? before;
+  const [large, locks] = [largeValue(recipe.valueBytes), KINDS.map((kind) => ({ ...recipe.lock, kind }))];
   return all.map((state, i) => {
     const isBefore = i < all.length * SHARES_BEFORE[turn % SHARES_BEFORE.length]!;
-    const isLarge = turn % 5 === 0 && i >= firstUsed && i < firstUsed + REQUEST_KEYS;
-    const kind = isLarge ? WriteKind.Put : pick(KINDS, Math.floor(i / choices.used.length));
-    const key = concatBytes(isBefore ? before : behind, NUMBERS[i]!);
-    const lock = { primary, startTimestamp, ttlMs: request.lockTtl ?? 3000, kind };
-    const [value, commitTimestamp] = [isLarge ? LARGE_VALUE : SMALL_VALUE, request.commitVersion ?? 0n];
+    const isAmongFirst = (count: number): boolean => i >= firstUsed && i < firstUsed + count;
+    const isLarge = isAmongFirst(counts.large);
+    const lock = isLarge ? locks[KINDS.indexOf(WriteKind.Put)]! : pick(locks, Math.floor(i / choices.used.length));
+    const short = concatBytes(prefixes[isBefore ? 0 : 1], NUMBERS[i]!);
+    const [key, value] = [isAmongFirst(counts.long) ? longKey(short) : short, isLarge ? large : SMALL_VALUE];
     const { records, writes, pair } = state({ key, lock, value, commitTimestamp });
     return { key, lock, value, commitTimestamp, records, writes, pair, isBefore };
   });
+}
+
+/** A key of the greatest length that begins with `start`. */
+export function longKey(start: Uint8Array): Uint8Array {
+  const key = new Uint8Array(MAX_TRANSACTION_KEY_BYTES).fill(0x2e);
+  key.set(start);
+  return key;
 }
 
 export function mutationOf({ key, lock: { kind }, value }: OtherKey): Mutation {

@@ -3,6 +3,7 @@
  * timestamps: before the key's oldest record, just before the timestamp of the call, and after the newest record.
  */
 import { bytesOf } from '#kit/bytes';
+import { UINT64_BYTES, putUint64, putUint64Descending } from '#kit/codec/uint64';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { MAX_TIMESTAMP, versionKey } from '#kit/mvcc/keys';
 import { type CommittedWrite, WriteKind, encodeWrite } from '#kit/mvcc/write';
@@ -60,14 +61,21 @@ export function paddedHistory(disk: MemTree, key: Uint8Array, options: HistoryOp
 function runsOf(key: Uint8Array, newest: bigint, count: number, kinds: readonly WriteKind[]): EntryRun[] {
   const startAt = (i: number): bigint => newest - BigInt(2 * i);
   const kindAt = (i: number): WriteKind => kinds[i % kinds.length]!;
-  const records = runOf(
-    'write',
-    count,
-    (i) => versionKey(key, kindAt(i) === Rollback ? startAt(i) : startAt(i) + 1n),
-    (i) => encodeWrite({ kind: kindAt(i), startTimestamp: startAt(i) }),
-  );
+  // Changing the timestamp of an encoded key or record is much faster than encoding it again.
+  const [anyKey, anyRecords] = [versionKey(key, 0n), kinds.map((kind) => encodeWrite({ kind, startTimestamp: 0n }))];
+  const keyAt = (timestamp: bigint): Uint8Array => {
+    const bytes = anyKey.slice();
+    putUint64Descending(bytes, bytes.length - UINT64_BYTES, timestamp);
+    return bytes;
+  };
+  const recordAt = (i: number): Uint8Array => {
+    const bytes = anyRecords[i % kinds.length]!.slice();
+    putUint64(bytes, bytes.length - UINT64_BYTES, startAt(i));
+    return bytes;
+  };
+  const records = runOf('write', count, (i) => keyAt(kindAt(i) === Rollback ? startAt(i) : startAt(i) + 1n), recordAt);
   if (kinds[0] !== Put) return [records];
-  const keyOfValue = (i: number): Uint8Array => versionKey(key, startAt(i * kinds.length));
+  const keyOfValue = (i: number): Uint8Array => keyAt(startAt(i * kinds.length));
   return [records, runOf('default', Math.ceil(count / kinds.length), keyOfValue, () => bytesOf('padding'))];
 }
 

@@ -7,6 +7,7 @@ import { bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
+import { longKey } from './other-keys';
 import { committed, committedPut, lockedBy, removedValue, rolledBack, storedValue, unlocked } from './records';
 
 export interface KeyState {
@@ -88,6 +89,12 @@ export function keysIn(states: readonly KeyState[], usual: KeyState): PaddedKey[
     state,
     isPadding: state === usual,
   }));
+}
+
+/** Gives the first `count` keys of the padding the greatest length. The order stays the same. */
+export function withLongKeys(keys: readonly PaddedKey[], count: number): PaddedKey[] {
+  let left = count;
+  return keys.map((each) => (each.isPadding && left-- > 0 ? { ...each, key: longKey(each.key) } : each));
 }
 
 export function recordsOfKeys(keys: readonly PaddedKey[]): WriteBatch {

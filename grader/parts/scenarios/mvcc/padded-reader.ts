@@ -3,11 +3,16 @@
  * messages need not know the padding. Padding is read without an event of the simulation, which makes it cheap.
  */
 import { PeekedReader } from '#harness/simulation/disk/peek';
+import { check } from '#harness/scenario/check';
 import type { Simulation } from '#harness/simulation/simulation';
+import type { Property } from '#harness/verdict/property';
 import { compareBytes, copyBytes, equalBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { EngineIterator, EngineSnapshot, IteratorRange, KeyValue, WriteBatch } from '#kit/engine';
-import type { MemTree, MemTreeCursor } from '#kit/engines/mem-tree';
+import { MemTree, type MemTreeCursor } from '#kit/engines/mem-tree';
+import { describeKey } from '#kit/store/describe-record';
+
+import { handOut } from './large-values';
 
 /** Entries in ascending order. Each is computed when it is read, so a solution that seeks past them pays nothing. */
 export interface EntryRun {
@@ -17,12 +22,25 @@ export interface EntryRun {
   readonly length: number;
   keyAt(position: number): Uint8Array;
   readonly valueAt: (position: number) => Uint8Array;
+  /** All keys, if they exist already. A search then need not compute any. */
+  readonly keys?: readonly Uint8Array[];
+}
+
+/** The runs of puts that have different keys. Building them is much faster than building a tree. */
+export function runsOfPuts(puts: WriteBatch): EntryRun[] {
+  return [...Map.groupBy(puts, ({ cf }) => cf)].map(([cf, ofFamily]) => {
+    const entries = (ofFamily as KeyValue[]).sort((left, right) => compareBytes(left.key, right.key));
+    const keys = entries.map(({ key }) => key);
+    const keyAt = (i: number): Uint8Array => copyBytes(keys[i]!);
+    const valueAt = (i: number): Uint8Array => handOut(entries[i]!.value);
+    return { cf, keys, keyAt, valueAt, length: keys.length, first: keys[0]!, last: keys.at(-1)! };
+  });
 }
 
 /** The three sources of a padded reader. No key is in two of them. */
 export interface PaddedData {
   readonly disk: MemTree;
-  readonly otherKeys: MemTree;
+  readonly otherKeys?: MemTree;
   readonly runs: readonly EntryRun[];
 }
 
@@ -37,7 +55,8 @@ export function paddedReader(simulation: Simulation, snapshot: EngineSnapshot, d
 
   const iterator = (cf: string, range: IteratorRange = {}): EngineIterator => {
     const ofDisk = openOnDisk(snapshot, data, cf, range);
-    const cursors = [data.disk.cursor(cf, range), data.otherKeys.cursor(cf, range), ...cursorsOf(data.runs, cf, range)];
+    const cursors = [data.disk.cursor(cf, range), ...cursorsOf(data.runs, cf, range)];
+    if (data.otherKeys !== undefined) cursors.push(data.otherKeys.cursor(cf, range));
     const heads = cursors.map((cursor) => cursor.next());
     const direction = range.isDescending === true ? -1 : 1;
     let isOpen = true;
@@ -61,7 +80,7 @@ export function paddedReader(simulation: Simulation, snapshot: EngineSnapshot, d
   return Object.freeze<EngineSnapshot>({
     get(cf, key) {
       if (isClosed || data.disk.shared(cf, key) !== undefined) return snapshot.get(cf, key);
-      return answer(data.otherKeys.get(cf, key) ?? valueIn(data.runs, cf, key));
+      return answer(data.otherKeys?.get(cf, key) ?? valueIn(data.runs, cf, key));
     },
     iterator,
     close() {
@@ -82,12 +101,12 @@ function openOnDisk(snapshot: EngineSnapshot, data: PaddedData, cf: string, rang
 
 const WHOLE_TREES = new WeakMap<PaddedData, MemTree>();
 
-function wholeTree(data: PaddedData): MemTree {
+export function wholeTree(data: PaddedData): MemTree {
   const putsOf = (cf: string): WriteBatch => {
     const entries = [data.disk.cursor(cf), ...cursorsOf(data.runs, cf, {})].flatMap(entriesOf);
     return entries.map((entry) => ({ type: 'put', cf, ...entry }));
   };
-  const tree = WHOLE_TREES.get(data) ?? data.otherKeys.apply(DATA_COLUMN_FAMILIES.flatMap(putsOf));
+  const tree = WHOLE_TREES.get(data) ?? (data.otherKeys ?? MemTree.empty()).apply(DATA_COLUMN_FAMILIES.flatMap(putsOf));
   WHOLE_TREES.set(data, tree);
   return tree;
 }
@@ -108,11 +127,21 @@ function firstOf(heads: readonly (KeyValue | undefined)[], direction: number): n
   return first;
 }
 
+/** A request may read these entries, but they belong to other transactions. */
+export function checkUnchanged(runs: readonly EntryRun[], batch: WriteBatch, property: Property): void {
+  const changed = batch.find(({ cf, key }) => valueIn(runs, cf, key) !== undefined);
+  check(
+    changed === undefined,
+    property,
+    () => `A request changed ${describeKey(changed!.cf, changed!.key)}, which belongs to another transaction.`,
+  );
+}
+
 export function valueIn(runs: readonly EntryRun[], cf: string, key: Uint8Array): Uint8Array | undefined {
   for (const run of runs) {
     const position = run.cf === cf ? positionIn(run, key) : run.length;
-    if (position < run.length && equalBytes(position === 0 ? run.first : run.keyAt(position), key))
-      return copyBytes(run.valueAt(position));
+    if (position < run.length && equalBytes(position === 0 ? run.first : keyIn(run, position), key))
+      return run.valueAt(position);
   }
   return undefined;
 }
@@ -134,6 +163,10 @@ export function cursorsOf(runs: readonly EntryRun[], cf: string, range: Iterator
   return cursors;
 }
 
+function keyIn(run: EntryRun, position: number): Uint8Array {
+  return run.keys?.[position] ?? run.keyAt(position);
+}
+
 /** The number of entries before `key`. */
 function positionIn(run: EntryRun, key: Uint8Array): number {
   if (compareBytes(key, run.first) <= 0) return 0;
@@ -141,7 +174,7 @@ function positionIn(run: EntryRun, key: Uint8Array): number {
   let [low, high] = [0, run.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (compareBytes(run.keyAt(middle), key) < 0) low = middle + 1;
+    if (compareBytes(keyIn(run, middle), key) < 0) low = middle + 1;
     else high = middle;
   }
   return low;

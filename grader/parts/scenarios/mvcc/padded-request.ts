@@ -1,7 +1,7 @@
 /**
- * Runs one request of a case among padding. The handler gets more keys, and the keys of the case have more records.
- * This file checks what the handler does to the padding, and removes the padding from its batch and its response. So
- * the case sees the request that it has sent. No other request sees this padding, or waits for its latches.
+ * Runs one request of a case among padding. The handler gets more keys and larger values, and the keys of the case have
+ * more records. This file checks what the handler does to the padding, and removes the padding from its batch and its
+ * response. So the case sees the request that it has sent. No other request sees this padding, or waits for its latches.
  */
 import { describePair } from '#grader/parts/scenarios/transactions/describe-responses';
 import { pairFields, printFields, sameFields } from '#grader/parts/scenarios/transactions/compare-responses';
@@ -15,20 +15,22 @@ import { MANY, hasPadding, padding } from '#harness/scenario/padding';
 import { copyMessage } from '#harness/simulation/network/copy-message';
 import { RunningHash } from '#harness/trace/hash';
 import type { Property } from '#harness/verdict/property';
-import { compareBytes, keyId } from '#kit/bytes';
+import { compareBytes, copyBytes, equalBytes, keyId, printBytes } from '#kit/bytes';
 import type { EngineSnapshot, WriteBatch, WriteOperation } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';
-import { decodeUserKey } from '#kit/mvcc/keys';
+import { decodeUserKey, versionKey } from '#kit/mvcc/keys';
 import { describeKey } from '#kit/store/describe-record';
 import { quantity } from '#kit/quantity';
-import type { KeyError, KvPair } from '#kit/wire/kvrpc';
+import { type KeyError, type KvPair, type Mutation, Op } from '#kit/wire/kvrpc';
 import type { Region } from '#kit/wire/meta';
 
 import { compareDisks } from './compare-records';
-import { type OtherKey, type PaddingPlan, mutationOf, otherKeysOf, prefixesOf } from './other-keys';
+import { LARGE_KIB, handOut, largeValue } from './large-values';
+import { type OtherKey, type PaddingPlan, isBulky, mutationOf, otherKeysOf, prefixesOf } from './other-keys';
 import { paddedHistory } from './padded-history';
 import { type EntryRun, paddedReader, valueIn } from './padded-reader';
 import { REQUEST_KEYS } from './real-sizes';
+import { modelOfKey } from './region-model';
 import { type AnyFields, nextLayout, situationOf, timestampOf } from './situations';
 import { type RequestName, describeRequest } from './transaction-requests';
 
@@ -63,15 +65,33 @@ export function requestPadder(context: ScenarioContext, disk: () => MemTree): Pa
     const inRaces = name === 'kvPrewrite' ? MANY : REQUEST_KEYS;
     const size = (what: string, largest: number): number =>
       fixed === undefined ? padding(context, what, largest) : context.inputs.size(what, Math.min(inRaces, largest));
-    return new PaddedRequest(context, { ...situation, ...layout, size, serial: ++serial, region });
+    const largeBytes = (): number => 1024 * context.inputs.size('KiB of values', LARGE_KIB);
+    return new PaddedRequest(context, { ...situation, ...layout, size, largeBytes, serial: ++serial, region });
   };
+}
+
+/** The put of the case that gets the large value, if there is one. A repeated put must keep its value. */
+function putToEnlarge(plan: PaddingPlan): Mutation | undefined {
+  const { request, keys, disk, turn, hasOtherKeys } = plan;
+  if (isBulky(plan) || (!hasOtherKeys && turn % 2 === 0)) return undefined;
+  const puts = (request.mutations ?? []).filter(
+    ({ op, key, value }) =>
+      op === Op.Put &&
+      value.length > 0 &&
+      keys.filter((other) => equalBytes(other, key)).length === 1 &&
+      modelOfKey(disk, key).locks[0]?.startTimestamp !== request.startVersion,
+  );
+  return puts[turn % puts.length];
 }
 
 export class PaddedRequest {
   private readonly request: AnyFields;
   private readonly prefixes: readonly Uint8Array[];
   private readonly others: readonly OtherKey[];
-  private readonly initial: MemTree;
+  private readonly otherRuns: readonly EntryRun[];
+  /** A put of the case, and the value that the handler gets instead. */
+  private readonly enlarged: { readonly put: Mutation; readonly value: Uint8Array } | undefined;
+  private tree: MemTree | undefined;
   /** The handler's operations on the other keys. */
   private written: WriteBatch = [];
   private batches = 0;
@@ -82,19 +102,35 @@ export class PaddedRequest {
     private readonly plan: PaddingPlan,
   ) {
     this.prefixes = prefixesOf(plan);
-    this.others = otherKeysOf(plan);
-    this.initial = MemTree.empty().apply(this.others.flatMap(({ records = [] }) => records));
+    const put = putToEnlarge(plan);
+    this.enlarged = put && { put, value: largeValue(plan.largeBytes()) };
+    ({ others: this.others, runs: this.otherRuns } = otherKeysOf(plan, put !== undefined));
     this.request = this.paddedRequest();
   }
 
   /** The padded request. It is a copy, because a handler may change it. */
   forHandler(): never {
-    return copyMessage(this.request, new RunningHash()) as never;
+    const { mutations, keys, ...fields } = this.request;
+    return {
+      ...copyMessage(fields, new RunningHash()),
+      ...(keys && { keys: keys.map(copyBytes) }),
+      ...(mutations && {
+        mutations: mutations.map((each) => ({ ...each, key: copyBytes(each.key), value: handOut(each.value) })),
+      }),
+    } as never;
+  }
+
+  /** The records of the other keys before the request. Most requests never need them as a tree. */
+  private get initial(): MemTree {
+    return (this.tree ??= MemTree.empty().apply(this.others.flatMap(({ records = [] }) => records)));
   }
 
   private paddedRequest(): AnyFields {
-    const { others, plan } = this;
-    const { mutations, keys, limit } = plan.request;
+    const { others, plan, enlarged } = this;
+    const { keys, limit } = plan.request;
+    const mutations = plan.request.mutations?.map((each) =>
+      each === enlarged?.put ? { ...each, value: enlarged.value } : each,
+    );
     const around = <Item>(items: readonly Item[], itemOf: (other: OtherKey) => Item): Item[] => {
       const split = others.filter(({ isBefore }) => isBefore).length;
       return [...others.slice(0, split).map(itemOf), ...items, ...others.slice(split).map(itemOf)];
@@ -113,7 +149,10 @@ export class PaddedRequest {
     const first = turn % Math.max(1, keys.length - BUSY_KEYS_MAX + 1);
     const busy = new Map(keys.slice(first, first + BUSY_KEYS_MAX).map((key) => [keyId(key), key]));
     this.runs = [...busy.values()].flatMap((key) => paddedHistory(disk, key, options));
-    const data = { disk, otherKeys: this.initial.apply(this.written), runs: this.runs };
+    const data =
+      this.written.length === 0
+        ? { disk, runs: [...this.runs, ...this.otherRuns] }
+        : { disk, runs: this.runs, otherKeys: this.initial.apply(this.written) };
     return paddedReader(this.context.simulation, snapshot, data);
   }
 
@@ -133,7 +172,18 @@ export class PaddedRequest {
       'all or nothing',
     );
     this.written = [...this.written, ...others];
-    return own;
+    return own.map((operation) => this.withValueOfCase(operation));
+  }
+
+  private withValueOfCase(operation: WriteOperation): WriteOperation {
+    if (this.enlarged === undefined || operation.type !== 'put' || operation.cf !== 'default') return operation;
+    const { put, value } = this.enlarged;
+    if (!equalBytes(operation.key, versionKey(put.key, timestampOf(this.plan.request)))) return operation;
+    this.check(
+      equalBytes(operation.value, value),
+      () => `It stored another value, which has ${quantity(operation.value.length, 'byte')}.`,
+    );
+    return { ...operation, value: put.value };
   }
 
   /** Checks the outcome for the other keys, and returns the response without them. */
@@ -148,9 +198,9 @@ export class PaddedRequest {
   }
 
   private checkWritten(expected: WriteBatch, hasFailed: boolean): void {
-    const { written, initial: before, context } = this;
+    const { written, context } = this;
     if (written.length === expected.length && expected.every((each, i) => isSameWrite(each, written[i]!))) return;
-    const after = before.apply(written);
+    const [before, after] = [this.initial, this.initial.apply(written)];
     const wrong = compareDisks(before.apply(expected), after, context.overlooked);
     const mayBeNeedless = context.overlooked.includes('needless writes');
     const lines = wrong.length > 0 || mayBeNeedless ? wrong : needlessWrites(before, after);
@@ -193,12 +243,16 @@ export class PaddedRequest {
 
   private check(holds: boolean, problem: () => string, property?: Property): void {
     const { name, request } = this.plan;
+    const large = (): string =>
+      this.enlarged === undefined
+        ? ''
+        : `, and has given ${printBytes(this.enlarged.put.key)} a value of ${this.enlarged.value.length} bytes`;
     check(
       holds,
       property ?? PROPERTIES[name],
       () =>
         `${name}: ${describeRequest(name, request as never)}.\n` +
-        `The test has added ${quantity(this.others.length, 'other key')}. ${problem()}`,
+        `The test has added ${quantity(this.others.length, 'other key')}${large()}. ${problem()}`,
       () => ({
         unsafe: damagesData(name, this.request, { before: this.initial, after: this.initial.apply(this.written) }),
       }),

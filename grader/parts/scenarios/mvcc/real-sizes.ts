@@ -7,6 +7,7 @@ import { KEYS_PER_REQUEST_MAX } from '#cluster/client/transactions/requests-by-r
 import { RESOLVE_BYTES_MAX, SCAN_RECORDS_MAX, rollbackBytes } from '#cluster/transactions/work-limits';
 import { above } from '#harness/scenario/padding';
 import { EMPTY_BYTES } from '#kit/bytes';
+import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';
 import { lockKey } from '#kit/mvcc/keys';
 
 /** The keys of a prewrite. One-phase commit sends the largest ones. The plain cases of all requests have as many. */
@@ -20,6 +21,11 @@ export const SCANNED_KEYS = above(SCAN_RECORDS_MAX);
 
 /** The locks that one request resolves. Short keys give the most. */
 export const RESOLVED_LOCKS = above(Math.floor(RESOLVE_BYTES_MAX / rollbackBytes(lockKey(EMPTY_BYTES))));
+
+/** So many keys of the greatest length have more bytes than the locks that one request resolves. */
+export const RESOLVED_LONG_KEYS = above(
+  Math.ceil(RESOLVE_BYTES_MAX / rollbackBytes(lockKey(new Uint8Array(MAX_TRANSACTION_KEY_BYTES)))),
+);
 
 /** The bound of a test with padding. Plain code reads each key several times, and reports one error per attempt. */
 export const PADDED_EVENTS_MAX = 1_000_000;

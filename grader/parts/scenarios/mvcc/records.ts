@@ -1,10 +1,13 @@
 /** Builders for the MVCC records that transactions leave on the disk. Tests use them to set up their initial data. */
-import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
+import type { Data } from '#grader/parts/scenarios/store/simulated-raw-client';
+import { bytesOf } from '#kit/bytes';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import { lockKey, versionKey } from '#kit/mvcc/keys';
 import { type Lock, encodeLock } from '#kit/mvcc/lock';
 import { WriteKind, encodeWrite } from '#kit/mvcc/write';
 import { MANY } from '#harness/scenario/padding';
+
+import { handOut } from './large-values';
 
 /** `MANY` keys, in ascending order. */
 export const MANY_KEYS: readonly string[] = Array.from({ length: MANY }, (_, i) => `key ${1_000 + i}`);
@@ -19,7 +22,7 @@ export function committed(key: Data, kind: WriteKind, start: bigint, commit: big
   return {
     type: 'put',
     cf: 'write',
-    key: versionKey(dataBytes(key), commit),
+    key: versionKey(toRead(key), commit),
     value: encodeWrite({ kind, startTimestamp: start, origin }),
   };
 }
@@ -30,7 +33,7 @@ export function rolledBack(key: Data, start: bigint): WriteOperation {
 
 /** A value without the write record that would make it visible. */
 export function storedValue(key: Data, value: Data, start: bigint): WriteOperation {
-  return { type: 'put', cf: 'default', key: versionKey(dataBytes(key), start), value: dataBytes(value) };
+  return { type: 'put', cf: 'default', key: versionKey(toRead(key), start), value: handOut(toRead(value)) };
 }
 
 export interface LockOptions extends Pick<Lock, 'asyncCommit' | 'origin'> {
@@ -48,16 +51,21 @@ export function lockedBy(
   start: bigint,
   { primary = key, ttlMs = 3000, kind = WriteKind.Put, asyncCommit, origin }: LockOptions = {},
 ): WriteOperation {
-  const value = encodeLock({ primary: dataBytes(primary), startTimestamp: start, ttlMs, kind, asyncCommit, origin });
-  return { type: 'put', cf: 'lock', key: lockKey(dataBytes(key)), value };
+  const value = encodeLock({ primary: toRead(primary), startTimestamp: start, ttlMs, kind, asyncCommit, origin });
+  return { type: 'put', cf: 'lock', key: lockKey(toRead(key)), value };
 }
 
 /** The operation that removes a lock. */
 export function unlocked(key: Data): WriteOperation {
-  return { type: 'delete', cf: 'lock', key: lockKey(dataBytes(key)) };
+  return { type: 'delete', cf: 'lock', key: lockKey(toRead(key)) };
 }
 
 /** The operation that removes the value of a transaction. */
 export function removedValue(key: Data, start: bigint): WriteOperation {
-  return { type: 'delete', cf: 'default', key: versionKey(dataBytes(key), start) };
+  return { type: 'delete', cf: 'default', key: versionKey(toRead(key), start) };
+}
+
+/** Encoding copies the bytes anyway, so this function does not. */
+function toRead(data: Data): Uint8Array {
+  return typeof data === 'string' ? bytesOf(data) : data;
 }

@@ -1,15 +1,18 @@
-/** Sends a request with many keys, of which a few matter. */
+/** Sends a request with many keys, of which a few matter, or sends one request many times. */
 import type { PaddedKey } from '#grader/parts/scenarios/mvcc/padded-keys';
 import {
   type RequestName,
   type TransactionRequests,
   describeRequest,
+  loadHandler,
 } from '#grader/parts/scenarios/mvcc/transaction-requests';
 import { check } from '#harness/scenario/check';
+import { padding } from '#harness/scenario/padding';
 import type { WriteBatch } from '#kit/engine';
 import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 
 import type { CheckedRegion, Expectation } from './checked-region';
+import { sameResponse } from './compare-responses';
 
 export interface PaddedExpectation extends Pick<Expectation, 'response' | 'property' | 'why'> {
   /** A failure lists the records of those that are not padding. */
@@ -51,6 +54,28 @@ export async function expectAmongPadding<Name extends RequestName>(
       'Between two batches, another request or a crash meets only some of the changes.',
   );
   return response;
+}
+
+/** Each attempt must get the same response, and write nothing. A report would be too long with all these calls. */
+export async function expectAgainAndAgain<Name extends RequestName>(
+  checked: CheckedRegion,
+  name: Name,
+  newRequest: () => Parameters<TransactionRequests[Name]>[0],
+  expected: Pick<Expectation, 'response' | 'property' | 'why'>,
+): Promise<void> {
+  const { region, disk } = checked;
+  const [handler, store] = [loadHandler(region.store.service!.code, name), region.mvccStore()];
+  const attempts = padding(region.context, 'attempts');
+  let attempt = 0;
+  const sendUntilWrong = async (): Promise<unknown> => {
+    for (;;) {
+      const found = await handler(store, newRequest() as never);
+      const isRight = checked.disk === disk && sameResponse(name, expected.response, found, region.context.overlooked);
+      if (++attempt >= attempts || !isRight) return found;
+    }
+  };
+  const text = (): string => `${name}: ${describeRequest(name, newRequest())}, in attempt ${attempt}`;
+  await checked.expectResponse(name, newRequest(), text, sendUntilWrong, { ...expected, disk });
 }
 
 /** Sends a request. Other requests write `changes` just before it acquires latches for the first time. */
