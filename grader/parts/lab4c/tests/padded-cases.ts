@@ -53,12 +53,12 @@ const REWRITTEN: KeyState = { name: 'rewritten', records: (key) => committedPut(
 
 /** The states that a scan at 20 tells apart, with the pair that it returns for each. */
 const SCANNED = new Map<KeyState, (key: Uint8Array) => KvPair[]>([
+  [followedBy(OLD_VALUE, REWRITTEN), (key) => [pair(key, 'new')]],
   [followedBy(OLD_VALUE, EARLIER_LOCK), (key) => [lockedPair(key, 10n, { primary: PRIMARY })]],
   [OWN_PUT, (key) => [lockedPair(key, 20n, { primary: PRIMARY })]],
   [followedBy(OLD_VALUE, LATER_LOCK), (key) => [pair(key, 'old')]],
   [followedBy(OLD_VALUE, OVERLAPPING_PUT), (key) => [pair(key, 'old')]],
   [followedBy(OLD_VALUE, ROLLED_BACK), (key) => [pair(key, 'old')]],
-  [followedBy(OLD_VALUE, REWRITTEN), (key) => [pair(key, 'new')]],
   [followedBy(OLD_VALUE, DELETED), () => []],
   [followedBy(DELETED, LATER_PUT), () => []],
   [LATER_LOCK, () => []],
