@@ -15,11 +15,14 @@ import {
   valuesOf,
 } from '#grader/parts/scenarios/mvcc/extreme-data';
 import { committedPut, lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
+import { sortedDistinct } from '#grader/parts/scenarios/awkward-data';
+import { nearValues } from '#grader/parts/scenarios/near-duplicates';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { ABORT, SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { EMPTY_BYTES, bytesOf, compareBytes } from '#kit/bytes';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
+import { MAX_TRANSACTION_KEY_BYTES } from '#kit/limits';
 import { WriteKind } from '#kit/mvcc/write';
 import { Action, type CheckTxnStatusResponse, type KvPair } from '#kit/wire/kvrpc';
 
@@ -62,6 +65,25 @@ export async function scansEveryKey(context: ScenarioContext, changesOf: Changes
   await region.write([lockedBy(late, EARLIER)]);
   const pairs = [pair(last, 'old'), lockedPair(late, EARLIER)].sort((left, right) => compareBytes(left.key, right.key));
   await scan(START, EMPTY_BYTES, 2, pairs);
+}
+
+/** Each key has only one record. A scan that takes a key for its neighbour then skips it as an old record. */
+export async function scansSimilarKeys(context: ScenarioContext): Promise<void> {
+  const keys = sortedDistinct([bytesOf('a'), ...nearValues(MAX_TRANSACTION_KEY_BYTES), bytesOf('z')]);
+  const region = await CheckedRegion.start(
+    context,
+    keys.flatMap((key) => committedPut(key, 'v', 3n, 5n)),
+  );
+  await expectRequest(
+    region,
+    'kvScan',
+    { startKey: EMPTY_BYTES, limit: 9, version: 7n },
+    {
+      property: 'keys of a scan',
+      response: { pairs: keys.map((key) => pair(key, 'v')) },
+      why: 'The long keys differ in only one byte. A scan must return each of them.',
+    },
+  );
 }
 
 /** The first request also names a key that is committed. The second names one that another transaction has locked. */

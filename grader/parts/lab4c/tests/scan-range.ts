@@ -13,7 +13,7 @@ import { compareBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 
 import { expectRequest } from './expect-request';
-import { scansEveryKey } from './extreme-cases';
+import { scansEveryKey, scansSimilarKeys } from './extreme-cases';
 import { scansAmongDeletedKeys, scansAmongLaterLocks } from './padded-cases';
 
 const ENTRIES = awkwardEntries();
@@ -36,6 +36,7 @@ export const scanRange = gradedTest('lab4c', 'scan-range', {
     testCase('A scan returns extreme keys', scansEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
     testCase('A scan returns thousands of keys', scansEveryKey, { each: [manyChanges], onlyWith: PADDING }),
     testCase('A scan passes the many locks of a later transaction', scansAmongLaterLocks, { onlyWith: PADDING }),
+    testCase('A scan tells long and similar keys apart', scansSimilarKeys),
   ],
 });
 
