@@ -92,6 +92,8 @@ export class PaddedRequest {
   /** A put of the case, and the value that the handler gets instead. */
   private readonly enlarged: { readonly put: Mutation; readonly value: Uint8Array } | undefined;
   private tree: MemTree | undefined;
+  /** The other keys after `written`. Only a handler that reads again after a batch needs them. */
+  private current: MemTree | undefined;
   /** The handler's operations on the other keys. */
   private written: WriteBatch = [];
   private batches = 0;
@@ -152,7 +154,7 @@ export class PaddedRequest {
     const data =
       this.written.length === 0
         ? { disk, runs: [...this.runs, ...this.otherRuns] }
-        : { disk, runs: this.runs, otherKeys: this.initial.apply(this.written) };
+        : { disk, runs: this.runs, otherKeys: (this.current ??= this.initial.apply(this.written)) };
     return paddedReader(this.context.simulation, snapshot, data);
   }
 
@@ -171,7 +173,8 @@ export class PaddedRequest {
       () => 'Expected one batch, found a second one. A crash between them would leave only some of the changes.',
       'all or nothing',
     );
-    this.written = [...this.written, ...others];
+    this.written = this.written.concat(others);
+    this.current = this.current?.apply(others);
     return own.map((operation) => this.withValueOfCase(operation));
   }
 
