@@ -1,7 +1,8 @@
 /**
  * Runs one request of a case among padding. The handler gets more keys and larger values, and the keys of the case have
  * more records. This file checks what the handler does to the padding, and removes the padding from its batch and its
- * response. So the case sees the request that it has sent. No other request sees this padding, or waits for its latches.
+ * response. So the case sees the request that it has sent. No other request sees this padding, or waits for its
+ * latches.
  */
 import { describePair } from '#grader/parts/scenarios/transactions/describe-responses';
 import { pairFields, printFields, sameFields } from '#grader/parts/scenarios/transactions/compare-responses';
