@@ -31,8 +31,12 @@ test('the default seeds begin without padding, and have the largest amount once'
   }
 });
 
+test('with three seeds, the other settings are also tried without padding', () => {
+  expect(amounts(3, 1)).toEqual([0, 0, PADDING_MAX]);
+});
+
 test('amounts of each number of digits are about equally likely', () => {
-  const drawn = amounts(3, 1, 3_000).filter((amount) => amount > 0 && amount < PADDING_MAX);
+  const drawn = amounts(3, 1, 6_000).filter((amount) => amount > 0 && amount < PADDING_MAX);
   for (const digits of [1, 2, 3])
     expect(drawn.filter((amount) => String(amount).length === digits).length).toBeGreaterThan(130);
 });

@@ -77,9 +77,9 @@ const SMALL_AMOUNT_MAX = 255;
 function drawAmount({ id, seeds = DEFAULTS_PERIOD }: WithSettings, { name, values }: Setting, turn: number): number {
   const largest = values[0] as number;
   const turnsPerGrade = Math.max(1, seeds - Math.ceil(seeds / DEFAULTS_PERIOD));
-  // The small amount comes first, because it finds many bugs sooner.
   if ((turn - 1) % turnsPerGrade === 0) return largest;
-  if (turn % turnsPerGrade !== 0) return 0;
+  // The first turn has none, because padding can also hide a bug of the cases that need another setting.
+  if (turn % Math.max(4, turnsPerGrade) !== 2) return 0;
   const choices = new SeededChoices(turn + 1, id);
   const choose = (step: number, count: number): number => choices.choose(purpose(`setting: ${name}`), step, 0, count);
   const limit = Math.min(SMALL_AMOUNT_MAX, Math.ceil(largest / 4));
