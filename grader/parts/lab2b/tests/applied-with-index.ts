@@ -22,9 +22,7 @@ import { alwaysUnsafe } from '#harness/verdict/cause';
 
 import { applyAdminEntries } from './admin-entries';
 import { appliesExtremeKeys, decidesDistantNumbers } from './extreme-values';
-import { appliesLargeValue, appliesPaddedCommand } from './long-commands';
-import { followerAppliesLongReady } from './long-readies';
-import { handlesLongEvents } from './mixed-rounds';
+import { handlesLargestEvents, handlesLongEvents } from './mixed-rounds';
 import {
   afterWriteInOrder,
   afterWriteOnFollower,
@@ -74,10 +72,8 @@ export const appliedWithIndex = gradedTest('lab2b', 'applied-with-index', {
     testCase('A command is checked only after the entries before it are applied', onNewStore(checkedInOrder)),
     testCase('Ids, terms and indexes above 32 bits stay distinct', decidesDistantNumbers, { onlyWith: ALL_FIELDS }),
     testCase('Extreme keys are applied, and too long ones refused', appliesExtremeKeys, { onlyWith: EXTREME_KEYS }),
-    testCase('A follower applies a long ready by the same rules as a short one', followerAppliesLongReady, PADDED),
-    testCase('A command of up to 16 MiB is proposed and applied like any other', appliesLargeValue, PADDED),
+    testCase('A whole log, and commands of up to 16 MiB, are applied by the same rules', handlesLargestEvents, PADDED),
     testCase('Every rule of a round also holds for long logs, readies and commands', handlesLongEvents, PADDED),
-    testCase('The requests of a long command take effect in order', appliesPaddedCommand, PADDED),
   ],
 });
 

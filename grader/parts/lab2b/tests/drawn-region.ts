@@ -47,7 +47,7 @@ export class DrawnRegion {
     private readonly store: ScriptedStore,
     private readonly draws: Draws,
     regionId: number,
-    private readonly sizes = SMALL,
+    readonly sizes = SMALL,
   ) {
     this.peer = new FakePeer(regionId);
     const count = 1 + Math.max(sizes.commands, sizes.requests);
@@ -194,13 +194,15 @@ export class DrawnRegion {
     return Array.from({ length: count }, () => this.drawCommand());
   }
 
-  /** Commands of every kind. A long and a large one come twice, and `checkApply` refuses one of the pairs. */
-  manyCommands(): RaftCmdRequest[] {
+  /** @param middle by default, a long and a large command */
+  manyCommands(middle = this.acceptedAndRefused(this.longWrite(), this.largeWrite())): RaftCmdRequest[] {
     const half = 4 + Math.ceil(this.sizes.commands / 2);
-    const heavy = [this.longWrite(), this.largeWrite()];
-    const admin = adminCommand(this.header(), COMPACT);
-    const middle = [...heavy.map(atRisk), admin, ...heavy.map(atRisk)];
     return [...this.fewCommands(half), ...middle, ...this.fewCommands(half)];
+  }
+
+  /** The commands come twice, and `checkApply` refuses them one of the two times. */
+  acceptedAndRefused(...commands: RaftCmdRequest[]): RaftCmdRequest[] {
+    return [...commands.map(atRisk), adminCommand(this.header(), COMPACT), ...commands.map(atRisk)];
   }
 
   private drawCommand(): RaftCmdRequest {
@@ -218,12 +220,12 @@ export class DrawnRegion {
     return writeCommand(this.header(), [drawWrite(this.draws, this.keys), drawWrite(this.draws, this.keys)]);
   }
 
-  private longWrite(): RaftCmdRequest {
+  longWrite(): RaftCmdRequest {
     const batch = Array.from({ length: 1 + this.sizes.requests }, () => drawWrite(this.draws, this.keys));
     return writeCommand(this.header(), batch);
   }
 
-  private largeWrite(...more: WriteOperation[]): RaftCmdRequest {
+  largeWrite(...more: WriteOperation[]): RaftCmdRequest {
     const large = largeEntry(this.draws.oneOf(this.keys), this.sizes.valueKibibytes * 1024 + this.draws.below(9));
     return writeCommand(this.header(), [{ type: 'put', cf: 'default', ...large }, ...more]);
   }

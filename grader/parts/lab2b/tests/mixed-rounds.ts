@@ -6,6 +6,7 @@
 import { Draws } from '#grader/parts/scenarios/draws';
 import { APPLIED_STATE, expectNoReaders } from '#grader/parts/scenarios/store/applied-state';
 import { checkSameData } from '#grader/parts/scenarios/store/check-data';
+import { READY_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { changesData } from '#grader/parts/scenarios/store/recorded-engine';
 import { ScriptedStore } from '#grader/parts/scenarios/store/scripted-store';
 import { check, checkEqual } from '#harness/scenario/check';
@@ -13,13 +14,17 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, padding } from '#harness/scenario/padding';
 import { purpose } from '#harness/simulation/choices/choices';
 import { TypeKVError } from '#kit/errors';
+import { MAX_BATCH_BYTES } from '#kit/limits';
 import { quantity } from '#kit/quantity';
 
-import { DrawnRegion } from './drawn-region';
+import { DrawnRegion, type Sizes } from './drawn-region';
 
 const WORK = purpose('mixed rounds');
 /** A region with this id comes after the idle peers of a round. */
 const LATE_ID = 5_001;
+
+/** Each event has its description as its key, and is followed by a round. */
+type Events = Readonly<Record<string, (region: DrawnRegion) => unknown>>;
 
 export async function handlesMixedRounds(context: ScenarioContext): Promise<void> {
   await drawRounds(context, { name: 'rounds', regions: 6, rounds: 40 });
@@ -50,7 +55,7 @@ async function drawRounds(
 }
 
 /** The rounds in the life of one peer. Each one has a long ready, or meets a long log and many waiting proposals. */
-const LONG_EVENTS: Readonly<Record<string, (region: DrawnRegion) => unknown>> = {
+const LONG_EVENTS: Events = {
   'A leader proposed many commands': (region) => region.propose(region.manyCommands()),
   'A leader refused commands, and committed two of many entries': async (region) => {
     await region.refuse();
@@ -73,14 +78,14 @@ const LONG_EVENTS: Readonly<Record<string, (region: DrawnRegion) => unknown>> = 
     region.commit(old - 2);
   },
   'A leader proposed many commands, and committed all but one at once': (region) => {
-    region.propose(region.manyCommands());
+    region.propose(region.manyCommands([]));
     region.commit(region.uncommitted - 1);
   },
-  'A leader proposed many commands behind a long applied log': (region) => region.propose(region.manyCommands()),
+  'A leader proposed many commands behind a long applied log': (region) => region.propose(region.manyCommands([])),
   'A few entries replaced many': (region) => region.receive(region.fewCommands(), { kept: 3, isNewTerm: true }),
   'A peer led again, and proposed many commands at the indexes of earlier ones': (region) => {
     region.lead();
-    region.propose(region.manyCommands());
+    region.propose(region.manyCommands([]));
   },
   'The entries of the earlier proposals came back, and half of them were committed': (region) => {
     region.bringBack();
@@ -94,26 +99,61 @@ const LONG_EVENTS: Readonly<Record<string, (region: DrawnRegion) => unknown>> = 
   'A snapshot alone replaced a long log': (region) => region.restore(region.uncommitted),
 };
 
-function longRegion(context: ScenarioContext, store: ScriptedStore, draws: Draws): DrawnRegion {
-  const region = new DrawnRegion(store, draws, LATE_ID, {
+/** One log of the largest size is persisted and applied. Proposals of every fate wait at both of its ends. */
+const LARGEST_EVENTS: Events = {
+  'A leader proposed some commands': (region) => region.propose(region.fewCommands(20)),
+  'A snapshot skipped a few proposals, and a whole log followed it': (region) => {
+    region.restore(4);
+    region.receive(region.fewCommands(1 + region.sizes.commands));
+  },
+  'A peer with a whole uncommitted log became the leader': (region) => region.lead(),
+  'A leader proposed long and large commands, lost its last entries, and applied a whole log': (region) => {
+    region.propose([...region.fewCommands(20), ...region.acceptedAndRefused(region.longWrite())]);
+    region.propose([region.largeWrite(), ...region.fewCommands(40)]);
+    region.receive(region.fewCommands(12), { kept: region.uncommitted - 20, isNewTerm: true });
+    region.commit(region.uncommitted - 1);
+  },
+};
+
+function longSizes(context: ScenarioContext): Sizes {
+  return {
     commands: padding(context, 'other commands', MANY),
     requests: padding(context, 'other requests of a command', MANY),
     valueKibibytes: padding(context, 'KiB of a large value', MANY),
     messages: padding(context, 'other messages of a ready', MANY),
-  });
+  };
+}
+
+function longRegion(store: ScriptedStore, draws: Draws, sizes: Sizes): DrawnRegion {
+  const region = new DrawnRegion(store, draws, LATE_ID, sizes);
   region.showsProposals = false;
   return region;
 }
 
 export async function handlesLongEvents(context: ScenarioContext): Promise<void> {
+  await runEvents(context, LONG_EVENTS, longSizes(context));
+}
+
+/** The value grows with the padding, until its command has nearly the largest size that a region replicates. */
+export async function handlesLargestEvents(context: ScenarioContext): Promise<void> {
+  const share = context.setting(READY_PADDING) / READY_PADDING.values[0]!;
+  await runEvents(context, LARGEST_EVENTS, {
+    commands: padding(context, 'other entries'),
+    requests: padding(context, 'other requests'),
+    valueKibibytes: context.inputs.size('KiB of a value', Math.ceil(share * (MAX_BATCH_BYTES / 1024 - 1))),
+    messages: 0,
+  });
+}
+
+async function runEvents(context: ScenarioContext, events: Events, sizes: Sizes): Promise<void> {
   const [store, draws] = [await ScriptedStore.start(context), new Draws(context, WORK)];
-  const region = longRegion(context, store, draws);
+  const region = longRegion(store, draws, sizes);
   const [before, behind] = [new DrawnRegion(store, draws, 1), new DrawnRegion(store, draws, LATE_ID + 1)];
   // Raft continues during a write, and what it accepts then belongs to the next round.
   store.engine.onWritten = () => {
     if (region.peer.raft.role === 'leader') region.propose([region.smallWrite()]);
   };
-  for (const [what, event] of Object.entries(LONG_EVENTS)) {
+  for (const [what, event] of Object.entries(events)) {
     await event(region);
     region.queueMessages();
     for (const neighbour of [before, behind]) neighbour.drawWork();
@@ -124,7 +164,7 @@ export async function handlesLongEvents(context: ScenarioContext): Promise<void>
 /** A solution could take the size of a batch for the reason of its failure, and write it again in pieces. */
 export async function failsInLongRound(context: ScenarioContext, write: 'persists' | 'applies'): Promise<void> {
   const store = await ScriptedStore.start(context);
-  const region = longRegion(context, store, new Draws(context, WORK));
+  const region = longRegion(store, new Draws(context, WORK), longSizes(context));
   const { engine } = store;
   region.propose(region.manyCommands());
   region.commit();

@@ -1,5 +1,6 @@
 /** Calls and checks that are fast enough for the cases with padding. */
 import { APPLIED_STATE } from '#grader/parts/scenarios/store/applied-state';
+import { equalLargeBytes } from '#grader/parts/scenarios/store/check-data';
 import type { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import type { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
 import type { FakeRaft } from '#grader/parts/scenarios/store/fake-raft';
@@ -9,8 +10,8 @@ import type { ScriptedStore } from '#grader/parts/scenarios/store/scripted-store
 import { equalValues } from '#harness/checkers/difference';
 import { check, checkEqual, checkSame } from '#harness/scenario/check';
 import { printObject } from '#harness/scenario/print-object';
+import { milestones } from '#harness/simulation/milestones';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { equalBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
 import { quantity } from '#kit/quantity';
 import { describeMessage } from '#kit/raft/message';
@@ -27,6 +28,8 @@ export function proposeDirectly(
   callback: FakeCallback,
 ): void {
   store.reportProgress();
+  // The call leaves no note, so the budget of shrinking would not count it.
+  milestones.steps++;
   store.codeFor(peer).load('#labs/lab2b/propose').proposeCommand(peer.view, command, callback.view());
 }
 
@@ -70,7 +73,7 @@ export function expectLog(
   );
   const wrong = expected.find(({ index, term, data }, i) => {
     const stored = entries[i]!;
-    return stored.index !== index || stored.term !== term || !equalBytes(stored.data, data);
+    return stored.index !== index || stored.term !== term || !equalLargeBytes(stored.data, data);
   });
   check(
     wrong === undefined,

@@ -6,6 +6,7 @@ import type { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
 import type { ScriptedStore } from '#grader/parts/scenarios/store/scripted-store';
 import { equalValues } from '#harness/checkers/difference';
 import { check, checkEqual } from '#harness/scenario/check';
+import { milestones } from '#harness/simulation/milestones';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { EngineSnapshot, WriteOperation } from '#kit/engine';
 import type { Ready } from '#kit/raft/ready';
@@ -14,6 +15,7 @@ import { decodeRaftState, deleteEntry } from '#kit/store/records';
 import { confVerOf } from '#kit/store/region';
 import { epochNotMatch } from '#kit/store/region-errors';
 import type { AppliedAdmin } from '#kit/store/store-peer';
+import type { RegionError } from '#kit/wire/error';
 import type { Entry, HardState } from '#kit/wire/raft';
 import { AdminCmdType, CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 
@@ -41,6 +43,8 @@ export class RegionModel {
   private readonly refused = new Set<Entry>();
   private readonly readers = new Set<EngineSnapshot>();
   private waiting: Waiting[] = [];
+  /** The entries of this round whose commands `checkApply` has not seen yet. The next one is last. */
+  private unchecked: Entry[] = [];
   /** The last ready, and Raft's state at its time. Raft continues during a round. */
   private ready!: Ready;
   private taken: { entries: readonly Entry[]; hardState: HardState };
@@ -57,7 +61,7 @@ export class RegionModel {
     private readonly key: string,
   ) {
     this.taken = { entries: [], hardState: peer.raftState.hardState };
-    peer.onCheck = (command) => (isRefused(command, this.calls.applyAdmin) ? epochNotMatch([peer.region]) : undefined);
+    peer.onCheck = (command) => this.checkApply(command);
     peer.onAdmin = ({ index }, _, batch) => this.applyAdmin(index, batch);
     // Like lab2c, the installation deletes the old log. The ready's entries can have the same indexes.
     peer.onInstall = ({ metadata }, batch) => {
@@ -73,6 +77,13 @@ export class RegionModel {
 
   private effectOf(what: string, index: number): WriteOperation {
     return putOperation(this.key, `of the ${what} at ${index}`);
+  }
+
+  /** A real peer also counts the bytes of the command, and passes its writes to change feeds. */
+  private checkApply(command: RaftCmdRequest): RegionError | undefined {
+    const next = this.commands.get(this.unchecked.at(-1)!);
+    if (next !== undefined && haveSameSize(command, next)) this.unchecked.pop();
+    return isRefused(command, this.calls.applyAdmin) ? epochNotMatch([this.peer.region]) : undefined;
   }
 
   private applyAdmin(index: number, batch: WriteOperation[]): AppliedAdmin {
@@ -115,6 +126,9 @@ export class RegionModel {
     const before = this.taken.hardState;
     const { snapshot, entries, committedEntries } = (this.ready = raft.pending());
     this.taken = { entries: [...raft.entries], hardState: raft.hardState };
+    this.unchecked = committedEntries.filter((entry) => this.commands.has(entry)).reverse();
+    // Drawing, applying and checking an entry causes no event, but takes about as long. Shrinking must pay for that.
+    milestones.steps += entries.length + committedEntries.length;
     const isNew = before.term !== raft.term || before.vote !== raft.vote;
     this.needsSync = isNew || entries.length > 0 || snapshot !== undefined;
     this.calls.advance = raft.hasReady() ? 0 : 1;
@@ -177,6 +191,12 @@ export class RegionModel {
     expectLog(store, { regionId: peer.regionId, raft: taken }, what, this.snapshotIndex);
     expectSentInOrder(peer.sent.splice(0), this.ready.messages, what);
     expectIndex(store, peer, taken.hardState.commit, what);
+    const skipped = this.unchecked.at(-1);
+    check(
+      skipped === undefined,
+      APPLIED_STATE,
+      () => `${what}. Expected a call of checkApply with the whole command of entry ${skipped!.index}, found none.`,
+    );
     const wanted = { applyAdmin: expected.admins, afterWrite: expected.admins, advance: 1 };
     for (const name of ['applyAdmin', 'afterWrite', 'advance'] as const)
       checkEqual(calls[name], wanted[name], APPLIED_STATE, `${what}. Expected as the number of calls of ${name}`);
@@ -227,6 +247,13 @@ export class RegionModel {
 
 function isRead({ requests }: RaftCmdRequest): boolean {
   return requests[0]?.cmdType === CmdType.Snap;
+}
+
+function haveSameSize(left: RaftCmdRequest, right: RaftCmdRequest): boolean {
+  return (
+    left.requests.length === right.requests.length &&
+    left.requests.every(({ put }, i) => put?.value.length === right.requests[i]!.put?.value.length)
+  );
 }
 
 function writesOf({ requests }: RaftCmdRequest): WriteOperation[] {

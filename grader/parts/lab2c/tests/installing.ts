@@ -121,7 +121,7 @@ async function install(
     () => `installSnapshot as of ${fields.index}@${fields.term}`,
     () => ({ method: 'installSnapshot' }),
   );
-  await installAmongKeys(context, { engine, peer, snapshot: ready.snapshot!, batch });
+  await installAmongKeys(context, { engine, peer, snapshot: ready.snapshot!, batch, hasLargeValue: true });
   notes.result(() => addsToBatch(batch));
   notes.show(() => describePeer(peer));
   expectNoOldHistory(batch, onDisk);

@@ -149,11 +149,15 @@ export async function receivesWithLongLog(context: ScenarioContext): Promise<voi
 
 /** A leader sends the same snapshot again and again, because the responses are lost. Then many newer ones follow. */
 export async function receivesManySnapshots(context: ScenarioContext): Promise<void> {
-  const count = padding(context, 'snapshots in a row', MANY);
+  const count = padding(context, 'snapshots in a row');
   const node = await SnapshotNode.start(context, { property: RECEIVING, storage: storageWith([1]) });
   replacesLog(node, { index: 20, term: 3 });
-  for (let i = 0; i < count; i++) keepsLog(node, { index: 20, term: 3 }, { lastIndex: 20, commit: 20 });
-  for (let i = 0; i < count; i++) replacesLog(node, { index: 21 + i, term: 3 });
+  node.receiveMany(4, count, () => ({ index: 20, term: 3 }));
+  keepsLog(node, { index: 20, term: 3 }, { lastIndex: 20, commit: 20 });
+  replacesLog(node, { index: 21, term: 3 });
+  node.receiveMany(4, count, (i) => ({ index: 22 + i, term: 3 }));
+  keepsLog(node, { index: 21 + count, term: 3 }, { lastIndex: 21 + count, commit: 21 + count });
+  replacesLog(node, { index: 22 + count, term: 3 });
 }
 
 function describeArrival({ status }: SnapshotNode, { index, term }: Position): string {

@@ -1,11 +1,13 @@
 import { fillerKeys } from '#grader/parts/scenarios/regions/filler-keys';
+import { equalLargeBytes } from '#grader/parts/scenarios/store/check-data';
+import { largeEntry } from '#grader/parts/scenarios/store/extreme-data';
 import { deleteOf } from '#grader/parts/scenarios/store/padded-writes';
 import type { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
 import { checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { bytesOf, compareBytes, concatBytes, equalBytes, keyId, printBytes } from '#kit/bytes';
+import { bytesOf, compareBytes, concatBytes, keyId, printBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteOperation } from '#kit/engine';
 import { contains } from '#kit/store/key-range';
@@ -28,6 +30,8 @@ export interface Installation {
   readonly peer: StorePeer;
   readonly snapshot: Snapshot;
   readonly batch: WriteOperation[];
+  /** Whether one of the other keys has a value of up to 16 MiB. That takes too long for a case with many snapshots. */
+  readonly hasLargeValue?: boolean;
 }
 
 /** The number of keys that `installAmongKeys` adds to the old data, and to the snapshot. */
@@ -41,11 +45,15 @@ export function otherKeys(context: ScenarioContext): number {
  */
 export async function installAmongKeys(
   context: ScenarioContext,
-  { engine, peer, snapshot, batch }: Installation,
+  { engine, peer, snapshot, batch, hasLargeValue = false }: Installation,
   install = (padded: Snapshot): Promise<void> => peer.installSnapshot(padded, batch),
 ): Promise<void> {
   const { region, entries } = decodeSnapshotData(snapshot.data);
   const { old, added } = fillers(peer.region, region, entries, otherKeys(context));
+  if (hasLargeValue && added.length > 0) {
+    const { value } = largeEntry('', 1 + 1024 * padding(context, 'KiB of a value in a snapshot'));
+    added.push({ ...added.pop()!, value });
+  }
   const puts = old.map((entry): WriteOperation => ({ type: 'put', ...entry }));
   if (old.length > 0) await engine.write(puts, { sync: true });
   const [writes, readers] = [engine.writes.length, engine.openReaders];
@@ -106,7 +114,7 @@ function takeFillers(batch: WriteOperation[], old: SnapshotEntry[], added: Snaps
     else filler.found = operation.type === 'put' ? operation.value : undefined;
   }
   for (const { cf, key, expected, found } of all.values()) {
-    if (found === expected || (found && expected && equalBytes(found, expected))) continue;
+    if (found === expected || (found && expected && equalLargeBytes(found, expected))) continue;
     checkBytes(found, expected, PROPERTY, `${what}. The disk at ${cf}/${printBytes(key)}`, alwaysUnsafe);
   }
 }

@@ -6,7 +6,7 @@ import { LOG_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, padding } from '#harness/scenario/padding';
+import { padding } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 import type { MemoryRaftStorage } from '#kit/raft/storage';
@@ -24,9 +24,6 @@ const PROPERTY = 'sending snapshots';
 /** The leader has compacted its log up to `DISCARDED` and applied it up to `APPLIED`. One more entry is committed. */
 const DISCARDED = 10;
 const APPLIED = 11;
-
-/** With the default tick of 50 ms, this is an outage of almost two minutes. */
-const SILENT_TICKS_MAX = 2_200;
 
 export const snapshotWhenLogIsGone = gradedTest('lab2c', 'snapshot-when-log-is-gone', {
   ...SNAPSHOT_DEFAULTS,
@@ -174,27 +171,49 @@ async function waitsForAnswer(context: ScenarioContext): Promise<void> {
   );
 }
 
+/** Node 2 answers each heartbeat, but gets no snapshot. The other nodes continue to commit entries. */
 async function sendsAgain(context: ScenarioContext): Promise<void> {
   const group = await startLeader(context, TERMS.slice(0, 4));
-  await group.run((1 + padding(context, 'lost snapshots', MANY)) * HEARTBEAT_TICKS, [1]);
-  const lost = snapshotsTo(group, 2).length;
+  await group.run(HEARTBEAT_TICKS, [1]);
+  const lost = 1 + runLeader(group, padding(context, 'heartbeats without a snapshot') * HEARTBEAT_TICKS, [2, 3]);
   await expectAnotherSnapshot(group, lost > 1 ? `${lost} snapshots were lost` : 'A snapshot was lost');
 }
 
 async function returnsAfterSilence(context: ScenarioContext): Promise<void> {
   const group = await startLeader(context, TERMS.slice(0, 4));
-  const [before, ticks] = [group.sent.length, padding(context, 'silent ticks', SILENT_TICKS_MAX)];
-  group.isDropped = ({ to }) => to === 2;
-  await group.run(ticks, [1]);
+  const ticks = padding(context, 'silent ticks');
   const what = `A follower that needs a snapshot was silent for ${quantity(ticks, 'tick')}`;
   // A leader may repeat the snapshot now and then, as in `waitsForAnswer`.
-  const [again, limit] = [snapshotsTo(group, 2, before).length, 2 * Math.ceil(ticks / 20)];
+  const [again, limit] = [runLeader(group, ticks, [3]), 2 * Math.ceil(ticks / 20)];
   check(again <= limit, PROPERTY, () => `${what}. Expected at most ${limit} more snapshots for it, found ${again}.`);
-  group.isDropped = isSnapshot;
   await expectAnotherSnapshot(group, what);
 }
 
+/**
+ * Ticks the leader, and proposes an entry now and then. It is much faster than `group.run`, because a report shows it
+ * as one call.
+ * @param reached the followers that get the leader's messages, apart from snapshots
+ * @returns the number of lost snapshots
+ */
+function runLeader(group: ScriptedGroup, ticks: number, reached: readonly number[]): number {
+  let lost = 0;
+  const what = `${quantity(ticks, 'tick')}, with proposals, and responses from node ${reached.join(' and node ')}`;
+  group.repeat(1, what, ticks, (leader, i) => {
+    if (i % 100 === 99) leader.propose(bytesOf('proposal'));
+    leader.tick();
+    for (const message of leader.takeMessages()) {
+      if (isSnapshot(message)) lost++;
+      if (isSnapshot(message) || !reached.includes(message.to)) continue;
+      const follower = group.driver(message.to).node;
+      follower.step(message);
+      for (const response of follower.takeMessages()) leader.step(response);
+    }
+  });
+  return lost;
+}
+
 async function expectAnotherSnapshot(group: ScriptedGroup, what: string): Promise<void> {
+  await group.settle();
   const before = group.sent.length;
   await group.run(10 * HEARTBEAT_TICKS, [1]);
   const { length } = snapshotsTo(group, 2, before);

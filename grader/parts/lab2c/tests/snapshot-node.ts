@@ -35,6 +35,21 @@ export class SnapshotNode extends ScriptedNode {
     return readies;
   }
 
+  /** Like `snapshot`, but fast enough for thousands of them. It checks only the commit index. */
+  receiveMany(term: number, count: number, fields: (i: number) => SnapshotFields): void {
+    this.receipt = undefined;
+    for (let i = 0; i < count; i++) {
+      const next = fields(i);
+      this.node.step(snapshotMessage(term, next));
+      this.node.advance(this.node.ready());
+      const { committed } = this.node.inspect().log;
+      this.check(
+        committed === next.index,
+        () => `Snapshot ${i + 1} in a row had the index ${next.index}. Expected that commit index, found ${committed}.`,
+      );
+    }
+  }
+
   /** Says whether the node's handling of the last message has done harm, if that was a snapshot. */
   readonly harm = (): Diagnosis => (this.receipt === undefined ? {} : { unsafe: isHarmfulReceipt(this.receipt) });
 

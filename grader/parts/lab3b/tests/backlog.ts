@@ -3,6 +3,7 @@ import { check } from '#harness/scenario/check';
 import type { Proposal } from '#kit/store/store-peer';
 
 import type { FakeRegionPeer } from './fake-region-peer';
+import { NO_BACKLOG } from './fake-region-raft';
 
 /**
  * The many reads that a busy leader has proposed, and whose clients wait. They exist only during a call of the
@@ -12,6 +13,8 @@ export class Backlog {
   private readonly waiting = new FakeCallback('A read that waits for its commit');
   /** The reads at the start of the log, until the peer applies its first entry. */
   private ahead: readonly Proposal[] | undefined;
+  /** The reads at the end of the log. They are reused until the case's log or term reaches them. */
+  private behind: readonly Proposal[] = [];
   private isApplied = false;
 
   /** The peer's log must be empty. It then begins after the backlog. */
@@ -35,18 +38,29 @@ export class Backlog {
     const start = applyState.appliedIndex - count;
     peer.applyState = { appliedIndex: start, truncatedIndex: start, truncatedTerm: Math.min(start, 1) };
     peer.raftState = { ...raftState, hardState: { ...raftState.hardState, commit: start } };
-    peer.raft.backlog = { ahead: count, behind: 0 };
+    peer.raft.backlog = { commit: -count, applied: -count, lastIndex: 0 };
     this.withProposals((this.ahead ??= this.proposals(start + 1, 1)), 0, name, call);
     Object.assign(peer, { applyState, raftState });
   }
 
-  /** Applies a command while the reads after it are not committed. */
+  /**
+   * Applies a command in the middle of a long ready. Raft's applied index is far before it, and the commit index is far
+   * after it. The reads come after that, and are not committed.
+   */
   whileApplying<Result>(name: string, call: () => Result): Result {
     const { peer, count } = this;
     this.finish();
-    const { lastIndex, term } = peer.raft.status();
-    peer.raft.backlog = { ahead: 0, behind: count };
-    return this.withProposals(this.proposals(lastIndex + 2, term), peer.proposals.length, name, call);
+    if (count === 0) return call();
+    const [{ raftState }, { lastIndex, term }, [first]] = [peer, peer.raft.status(), this.behind];
+    if (first?.term !== term || first.index <= lastIndex + count + 1)
+      this.behind = this.proposals(lastIndex + 2 * count + 1, term);
+    const added = this.behind.at(-1)!.index - lastIndex;
+    peer.raft.backlog = { commit: count, applied: -count, lastIndex: added };
+    const hardState = { ...raftState.hardState, commit: raftState.hardState.commit + count };
+    peer.raftState = { hardState, lastIndex: lastIndex + added, lastTerm: term };
+    const result = this.withProposals(this.behind, peer.proposals.length, name, call);
+    peer.raftState = raftState;
+    return result;
   }
 
   private proposals(first: number, term: number): Proposal[] {
@@ -71,7 +85,7 @@ export class Backlog {
       () => `${name} was called while ${reads.length} reads waited. Expected that proposal ${lost!.index} stays.`,
     );
     peer.proposals = proposals.toSpliced(at, reads.length);
-    peer.raft.backlog = { ahead: 0, behind: 0 };
+    peer.raft.backlog = NO_BACKLOG;
     return result;
   }
 }

@@ -5,7 +5,7 @@
 import type { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import { checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, padding } from '#harness/scenario/padding';
+import { padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import type { AdminRequest } from '#kit/wire/raft-command';
 
@@ -25,14 +25,16 @@ class BusyLeader {
   ) {}
 
   static async start(context: ScenarioContext, property: Property, stores?: readonly number[]): Promise<BusyLeader> {
-    const store = await RegionStore.start(context, { largestPadding: MANY });
+    const store = await RegionStore.start(context);
     const peer = await store.peer(makeRegion(stores && { stores }));
-    return new BusyLeader(store, peer, property, padding(context, 'failed attempts', MANY));
+    return new BusyLeader(store, peer, property, padding(context, 'failed attempts'));
   }
 
+  /** A report shows only the first attempt and the last ones. */
   send(request: AdminRequest, name: string, attempt: number): FakeCallback {
     const command = adminFor(this.peer.region, request);
-    return this.store.request(this.peer, command, `${name} (attempt ${attempt})`, this.property);
+    const method = attempt === 1 || attempt >= this.attempts ? 'request' : 'repeatRequest';
+    return this.store[method](this.peer, command, `${name} (attempt ${attempt})`, this.property);
   }
 }
 

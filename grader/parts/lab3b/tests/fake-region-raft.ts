@@ -6,6 +6,8 @@ import type { RegionRaft } from '#kit/store/region-peer';
 import { type ConfChange, ConfChangeType, EntryType } from '#kit/wire/raft';
 import { callsFake, returns, throws } from '#harness/trace/facts';
 
+export const NO_BACKLOG = { commit: 0, applied: 0, lastIndex: 0 };
+
 /** A fake Raft node whose members change. It refuses the same changes as a real one. */
 export class FakeRegionRaft extends FakeRaft implements RegionRaft {
   /** The changes that were proposed, by the indexes of their entries. */
@@ -16,13 +18,17 @@ export class FakeRegionRaft extends FakeRaft implements RegionRaft {
   readonly transfers: number[] = [];
   /** Whether a snapshot has arrived since `ready`. It has set the members, so `applyConfChange` leaves them alone. */
   hasNewerSnapshot = false;
-  /** The numbers of uncommitted entries before and after the log that a case sees: see `Backlog`. */
-  backlog = { ahead: 0, behind: 0 };
+  /** What the entries that a case does not see add to the indexes of the status: see `Backlog`. */
+  backlog = NO_BACKLOG;
 
   override status(): RaftStatus {
-    const [status, { ahead, behind }] = [super.status(), this.backlog];
-    const { commit, applied, lastIndex } = status;
-    return { ...status, commit: commit - ahead, applied: applied - ahead, lastIndex: lastIndex + behind };
+    const [status, { commit, applied, lastIndex }] = [super.status(), this.backlog];
+    return {
+      ...status,
+      commit: status.commit + commit,
+      applied: status.applied + applied,
+      lastIndex: status.lastIndex + lastIndex,
+    };
   }
 
   proposeConfChange(change: ConfChange, data: Uint8Array): { index: number; term: number } {

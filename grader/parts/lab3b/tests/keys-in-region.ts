@@ -11,7 +11,8 @@ import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-ra
 import { compareValues } from '#harness/checkers/compare';
 import { check, checkBytes, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, PADDING, above, among, padding } from '#harness/scenario/padding';
+import { PADDING, above, among, padding } from '#harness/scenario/padding';
+import { frozen } from '#harness/simulation/own-data';
 import { withArticle } from '#harness/verdict/with-article';
 import { bytesOf, compareBytes, equalBytes, printBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
@@ -210,8 +211,9 @@ async function refusesAgain(context: ScenarioContext): Promise<void> {
   const store = await RegionStore.start(context, { largestPadding: 0 });
   const region = makeRegion();
   const [inside, outside] = [putFor(region, 'e', '1'), putFor(region, 'x', '1')];
-  const count = padding(context, 'earlier refusals', MANY);
-  for (let i = 0; i < count; i++) store.checkEpoch(region, outside);
+  const count = padding(context, 'earlier refusals');
+  const { checkEpoch } = store.scripted.codeFor(region).load('#labs/lab3b/epoch');
+  for (let i = 0; i < count; i++) checkEpoch(frozen(region), frozen(outside));
   const what = `put after ${quantity(count, 'refusal')}`;
   expectOutside(store, region, 'x', what, outside);
   expectInside(store, region, 'e', what, inside);

@@ -10,6 +10,9 @@ import { writeFor } from './regions';
 /** The share of the padding that comes before a case's requests. Some commands stay short, since that is a case too. */
 const SHARES_BEFORE = [1, 0.5, 0, undefined];
 
+/** All puts share this value. With the largest padding, a command has nearly 16 MiB. */
+const VALUE = new Uint8Array(30_000);
+
 /** Adds puts and deletes of keys in the region to writes. That does not change whether a write is valid. */
 export class PaddedCommands {
   private readonly fillers = new WeakMap<Region, readonly Request[]>();
@@ -34,7 +37,7 @@ export class PaddedCommands {
 function fillerRequests(region: Region, count: number): readonly Request[] {
   const batch = fillerKeys(region, count).map((key, i): WriteOperation => {
     const cf = DATA_COLUMN_FAMILIES[i % DATA_COLUMN_FAMILIES.length]!;
-    return i % 2 === 0 ? { type: 'put', cf, key, value: key } : { type: 'delete', cf, key };
+    return i % 2 === 0 ? { type: 'put', cf, key, value: VALUE } : { type: 'delete', cf, key };
   });
   // Node.js copies a frozen list slowly, so only its items are frozen.
   return writeFor(region, ...batch).requests.map(frozen);

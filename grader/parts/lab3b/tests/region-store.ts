@@ -33,8 +33,16 @@ import { RegionValues } from './region-values';
 import { adminFor, copyRegion } from './regions';
 
 type Propose = (peer: RegionPeer, command: RaftCmdRequest, callback: Callback) => void;
+type Proposer = 'proposeChangePeer' | 'proposeSplit' | 'transferLeader';
 
-const EARLIER_OPERATION = frozen(putOperation('e', 'of an earlier entry'));
+const PROPOSERS: Partial<Record<AdminCmdType, Proposer>> = {
+  [AdminCmdType.ChangePeer]: 'proposeChangePeer',
+  [AdminCmdType.Split]: 'proposeSplit',
+  [AdminCmdType.TransferLeader]: 'transferLeader',
+};
+
+/** With the largest padding, the earlier operations of a batch have more than 16 MiB. */
+const EARLIER_OPERATION = frozen(putOperation('e', 'of an earlier entry'.padEnd(1024)));
 
 /** How far an entry can have come before it is applied. */
 export const STAGES = ['appended', 'committed'] as const;
@@ -152,12 +160,27 @@ export class RegionStore {
       callback.answer(refusal(peer.raft.term, refused));
       return callback;
     }
-    const type = command.adminRequest?.cmdType;
-    if (type === AdminCmdType.ChangePeer) return this.propose(peer, command, 'proposeChangePeer', callback);
-    if (type === AdminCmdType.Split) return this.propose(peer, command, 'proposeSplit', callback);
-    if (type === AdminCmdType.TransferLeader) return this.propose(peer, command, 'transferLeader', callback);
+    const name = command.adminRequest && PROPOSERS[command.adminRequest.cmdType];
+    if (name !== undefined) return this.propose(peer, command, name, callback);
     this.backlogOf(peer).whileProposing('proposeCommand', () => this.scripted.proposeFor(peer, command, callback));
     return callback;
+  }
+
+  /** Like `request` for a valid admin command, but without a backlog and notes. That is much faster. */
+  repeatRequest(peer: FakeRegionPeer, command: RaftCmdRequest, what: string, property: Property): FakeCallback {
+    const [callback, { onCall }] = [new FakeCallback(what, property), peer.raft];
+    peer.raft.onCall = () => undefined;
+    this.scripted.reportProgress();
+    this.functionOf(peer, PROPOSERS[command.adminRequest!.cmdType]!)(peer.view, command, callback.view());
+    peer.raft.onCall = onCall;
+    return callback;
+  }
+
+  private functionOf(peer: FakeRegionPeer, name: Proposer): Propose {
+    const code = this.scripted.codeFor(peer);
+    if (name === 'proposeChangePeer') return code.load('#labs/lab3b/change-peer').proposeChangePeer;
+    if (name === 'proposeSplit') return code.load('#labs/lab3b/split').proposeSplit;
+    return code.load('#labs/lab3b/transfer-leader').transferLeader;
   }
 
   private backlogOf(peer: FakeRegionPeer): Backlog {
@@ -167,21 +190,15 @@ export class RegionStore {
   private propose(
     peer: FakeRegionPeer,
     command: RaftCmdRequest,
-    name: 'proposeChangePeer' | 'proposeSplit' | 'transferLeader',
+    name: Proposer,
     callback: FakeCallback,
   ): FakeCallback {
     const { notes } = this.scripted;
     this.scripted.reportProgress();
     notes.proposes(peer, command, callback, name);
-    const code = this.scripted.codeFor(peer);
-    const functions: Readonly<Record<typeof name, () => Propose>> = {
-      proposeChangePeer: () => code.load('#labs/lab3b/change-peer').proposeChangePeer,
-      proposeSplit: () => code.load('#labs/lab3b/split').proposeSplit,
-      transferLeader: () => code.load('#labs/lab3b/transfer-leader').transferLeader,
-    };
     const checkBytes = share({ 'peer.region': peer.region, command });
     const before = peer.raft.entries.length;
-    this.backlogOf(peer).whileProposing(name, () => functions[name]()(peer.view, command, callback.view()));
+    this.backlogOf(peer).whileProposing(name, () => this.functionOf(peer, name)(peer.view, command, callback.view()));
     callback.mayTakeEffect = peer.raft.entries.length > before;
     checkBytes(name);
     notes.returned([peer], name);

@@ -21,6 +21,16 @@ export function checkSameData(found: MemTree, expected: MemTree, property: Prope
   }
 }
 
+/** Like `equalBytes`, but several times faster for megabytes, because it compares four bytes at a time. */
+export function equalLargeBytes(left: Uint8Array, right: Uint8Array): boolean {
+  const { length } = left;
+  if (length < 1024 || length !== right.length) return equalBytes(left, right);
+  const leftWords = new DataView(left.buffer, left.byteOffset, length);
+  const rightWords = new DataView(right.buffer, right.byteOffset, length);
+  for (let i = 0; i < length - 4; i += 4) if (leftWords.getInt32(i, true) !== rightWords.getInt32(i, true)) return false;
+  return leftWords.getInt32(length - 4) === rightWords.getInt32(length - 4);
+}
+
 interface Cursor {
   next(): KeyValue | undefined;
 }
@@ -31,6 +41,6 @@ function firstDifferentKey(leftCursor: Cursor, rightCursor: Cursor): Uint8Array 
     if (left === undefined || right === undefined) return (left ?? right)?.key;
     const order = compareBytes(left.key, right.key);
     if (order > 0) return right.key;
-    if (order < 0 || !equalBytes(left.value, right.value)) return left.key;
+    if (order < 0 || !equalLargeBytes(left.value, right.value)) return left.key;
   }
 }
