@@ -1,12 +1,13 @@
 /** The events that a fake peer can meet between two rounds. Their commands and messages are drawn. */
 import type { Draws } from '#grader/parts/scenarios/draws';
-import { COMPACT, drawWrite, header, putOperation } from '#grader/parts/scenarios/store/commands';
+import { COMPACT, drawWrite, header, putOperation, writeRequest } from '#grader/parts/scenarios/store/commands';
 import { largeEntry } from '#grader/parts/scenarios/store/extreme-data';
 import { FakeCallback } from '#grader/parts/scenarios/store/fake-callback';
 import { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
+import { fillerPuts } from '#grader/parts/scenarios/store/padded-writes';
 import type { ScriptedStore } from '#grader/parts/scenarios/store/scripted-store';
 import { checkEqual, checkRefused } from '#harness/scenario/check';
-import type { WriteOperation } from '#kit/engine';
+import { MANY, among } from '#harness/scenario/padding';
 import { MAX_KEY_BYTES } from '#kit/limits';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { adminCommand, encodeCommand, readCommand, writeCommand } from '#kit/store/command';
@@ -47,10 +48,10 @@ export class DrawnRegion {
     private readonly store: ScriptedStore,
     private readonly draws: Draws,
     regionId: number,
-    readonly sizes = SMALL,
+    private readonly sizes = SMALL,
   ) {
     this.peer = new FakePeer(regionId);
-    const count = 1 + Math.max(sizes.commands, sizes.requests);
+    const count = 1 + Math.min(MANY, Math.max(sizes.commands, sizes.requests));
     this.keys = Array.from({ length: count }, (_, i) => `key ${i + 1} of region ${regionId}`);
     this.model = new RegionModel(store, this.peer, this.keys[0]!);
     if (regionId % 2 === 1) this.lead();
@@ -116,7 +117,8 @@ export class DrawnRegion {
     const { raft } = peer;
     const before = [raft.entries.length, peer.proposals.length].join(' and ');
     const what = `while ${peer.proposals.length} proposals wait`;
-    for (const command of [this.longWrite(), this.largeWrite(), readCommand(this.header())]) {
+    const large = this.largeWrite();
+    for (const command of [this.longWrite(), large, readCommand(this.header())]) {
       const stale = { ...command, header: header(peer.regionId, 1) };
       if (raft.role === 'leader') this.send(stale, `A command for term 1, ${what}`).expectStale('term 1 has ended');
       // A read may share an earlier entry, so it need not notice a transfer.
@@ -131,7 +133,8 @@ export class DrawnRegion {
       ['UnknownColumnFamily', putOperation('k', 'v', 'raft')],
       ['KeyTooLarge', putOperation('k'.repeat(MAX_KEY_BYTES + 1), 'v')],
     ] as const) {
-      const send = (): unknown => this.send(this.largeWrite(invalid), 'An invalid command');
+      const send = (): unknown =>
+        this.send({ ...large, requests: [...large.requests, ...writeRequest(invalid).requests] }, 'An invalid command');
       if (raft.role === 'leader') await checkRefused(code, 'impossible commands', `An invalid put, ${what}`, send);
     }
     const after = [raft.entries.length, peer.proposals.length].join(' and ');
@@ -153,10 +156,14 @@ export class DrawnRegion {
     const { raft } = this.peer;
     const first = raft.hardState.commit + Math.min(kept, this.uncommitted) + 1;
     const term = raft.term + (isNewTerm ? 1 : 0);
+    const encoded = new Map<RaftCmdRequest, Uint8Array>();
     const entries = commands.map((command, i) => {
       // An entry without data begins a term.
       if (i === 0 && isNewTerm) return makeEntry(term, first);
-      return this.model.remember(makeEntry(term, first + i, encodeCommand(command)), command);
+      return this.model.remember(
+        makeEntry(term, first + i, encoded.getOrInsertComputed(command, encodeCommand)),
+        command,
+      );
     });
     this.replaceWith(entries, term);
   }
@@ -200,6 +207,12 @@ export class DrawnRegion {
     return [...this.fewCommands(half), ...middle, ...this.fewCommands(half)];
   }
 
+  /** To save time, only every tenth command is drawn. The others are the same read. */
+  wholeLog(): RaftCmdRequest[] {
+    const read = readCommand(this.header());
+    return Array.from({ length: 1 + this.sizes.commands }, (_, i) => (i % 10 === 0 ? this.drawCommand() : read));
+  }
+
   /** The commands come twice, and `checkApply` refuses them one of the two times. */
   acceptedAndRefused(...commands: RaftCmdRequest[]): RaftCmdRequest[] {
     return [...commands.map(atRisk), adminCommand(this.header(), COMPACT), ...commands.map(atRisk)];
@@ -221,13 +234,14 @@ export class DrawnRegion {
   }
 
   longWrite(): RaftCmdRequest {
-    const batch = Array.from({ length: 1 + this.sizes.requests }, () => drawWrite(this.draws, this.keys));
-    return writeCommand(this.header(), batch);
+    const drawn = Math.min(MANY, this.sizes.requests);
+    const batch = Array.from({ length: 1 + drawn }, () => drawWrite(this.draws, this.keys));
+    return writeCommand(this.header(), among(batch, fillerPuts(this.sizes.requests - drawn), 'around'));
   }
 
-  largeWrite(...more: WriteOperation[]): RaftCmdRequest {
+  largeWrite(): RaftCmdRequest {
     const large = largeEntry(this.draws.oneOf(this.keys), this.sizes.valueKibibytes * 1024 + this.draws.below(9));
-    return writeCommand(this.header(), [{ type: 'put', cf: 'default', ...large }, ...more]);
+    return writeCommand(this.header(), [{ type: 'put', cf: 'default', ...large }]);
   }
 
   private header(): RaftRequestHeader {

@@ -3,6 +3,7 @@
  * after each round a model checks its log, data, messages and answers. With padding, the same generator fills a round
  * with peers, a ready with entries, or the life of a store with rounds. So the padding has every hard shape, too.
  */
+import { ONE_PHASE_KEYS_MAX } from '#cluster/client/transactions/one-phase-commit';
 import { Draws } from '#grader/parts/scenarios/draws';
 import { APPLIED_STATE, expectNoReaders } from '#grader/parts/scenarios/store/applied-state';
 import { checkSameData } from '#grader/parts/scenarios/store/check-data';
@@ -11,7 +12,7 @@ import { changesData } from '#grader/parts/scenarios/store/recorded-engine';
 import { ScriptedStore } from '#grader/parts/scenarios/store/scripted-store';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { MANY, padding } from '#harness/scenario/padding';
+import { MANY, above, padding } from '#harness/scenario/padding';
 import { purpose } from '#harness/simulation/choices/choices';
 import { TypeKVError } from '#kit/errors';
 import { MAX_BATCH_BYTES } from '#kit/limits';
@@ -56,7 +57,7 @@ async function drawRounds(
 
 /** The rounds in the life of one peer. Each one has a long ready, or meets a long log and many waiting proposals. */
 const LONG_EVENTS: Events = {
-  'A leader proposed many commands': (region) => region.propose(region.manyCommands()),
+  'A leader proposed many commands': (region) => region.propose(region.manyCommands([region.largeWrite()])),
   'A leader refused commands, and committed two of many entries': async (region) => {
     await region.refuse();
     region.commit(2);
@@ -67,7 +68,7 @@ const LONG_EVENTS: Events = {
   },
   'A peer with many uncommitted entries voted': (region) => region.vote(),
   'Many entries replaced as many, without a hard state': async (region) => {
-    region.receive(region.manyCommands(), { kept: 2 });
+    region.receive(region.manyCommands([region.largeWrite()]), { kept: 2 });
     await region.refuse();
   },
   'Many entries came back, and made the log shorter': (region) => region.bringBack(),
@@ -104,10 +105,10 @@ const LARGEST_EVENTS: Events = {
   'A leader proposed some commands': (region) => region.propose(region.fewCommands(20)),
   'A snapshot skipped a few proposals, and a whole log followed it': (region) => {
     region.restore(4);
-    region.receive(region.fewCommands(1 + region.sizes.commands));
+    region.receive(region.wholeLog());
   },
-  'A peer with a whole uncommitted log became the leader': (region) => region.lead(),
-  'A leader proposed long and large commands, lost its last entries, and applied a whole log': (region) => {
+  'A new leader proposed long and large commands, lost its last entries, and applied a whole log': (region) => {
+    region.lead();
     region.propose([...region.fewCommands(20), ...region.acceptedAndRefused(region.longWrite())]);
     region.propose([region.largeWrite(), ...region.fewCommands(40)]);
     region.receive(region.fewCommands(12), { kept: region.uncommitted - 20, isNewTerm: true });
@@ -139,7 +140,7 @@ export async function handlesLargestEvents(context: ScenarioContext): Promise<vo
   const share = context.setting(READY_PADDING) / READY_PADDING.values[0]!;
   await runEvents(context, LARGEST_EVENTS, {
     commands: padding(context, 'other entries'),
-    requests: padding(context, 'other requests'),
+    requests: padding(context, 'other requests', above(2 * ONE_PHASE_KEYS_MAX)),
     valueKibibytes: context.inputs.size('KiB of a value', Math.ceil(share * (MAX_BATCH_BYTES / 1024 - 1))),
     messages: 0,
   });
@@ -166,7 +167,7 @@ export async function failsInLongRound(context: ScenarioContext, write: 'persist
   const store = await ScriptedStore.start(context);
   const region = longRegion(store, new Draws(context, WORK), longSizes(context));
   const { engine } = store;
-  region.propose(region.manyCommands());
+  region.propose(region.manyCommands([region.longWrite(), region.largeWrite()]));
   region.commit();
   region.queueMessages();
   region.model.beginRound();

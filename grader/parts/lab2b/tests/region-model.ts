@@ -128,7 +128,7 @@ export class RegionModel {
     this.taken = { entries: [...raft.entries], hardState: raft.hardState };
     this.unchecked = committedEntries.filter((entry) => this.commands.has(entry)).reverse();
     // Drawing, applying and checking an entry causes no event, but takes about as long. Shrinking must pay for that.
-    milestones.steps += entries.length + committedEntries.length;
+    milestones.steps += entries.length + committedEntries.length + this.ready.messages.length;
     const isNew = before.term !== raft.term || before.vote !== raft.vote;
     this.needsSync = isNew || entries.length > 0 || snapshot !== undefined;
     this.calls.advance = raft.hasReady() ? 0 : 1;

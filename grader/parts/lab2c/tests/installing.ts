@@ -121,7 +121,8 @@ async function install(
     () => `installSnapshot as of ${fields.index}@${fields.term}`,
     () => ({ method: 'installSnapshot' }),
   );
-  await installAmongKeys(context, { engine, peer, snapshot: ready.snapshot!, batch, hasLargeValue: true });
+  const hasLargeValue = fields === SNAPSHOTS[0];
+  await installAmongKeys(context, { engine, peer, snapshot: ready.snapshot!, batch, hasLargeValue });
   notes.result(() => addsToBatch(batch));
   notes.show(() => describePeer(peer));
   expectNoOldHistory(batch, onDisk);

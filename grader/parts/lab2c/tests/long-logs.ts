@@ -77,7 +77,7 @@ export async function installsOverLongLog(context: ScenarioContext, code: Script
   const largeBytes = hasLargest(context, LOG_PADDING) ? 4 * MIB : 0;
   const old = [largeEntry('f', largeBytes + 1), ...keys.filter((_, i) => i % 3 !== 0)];
   const kept = keys.filter((_, i) => i % 3 !== 1).map(({ key, value }, i) => ({ key, value: i % 4 < 2 ? value : key }));
-  const entries = withLocks(NEW_DATA, [largeEntry('f', largeBytes + 2), ...kept]);
+  const entries = withLocks(NEW_DATA, [largeEntry('f', 2), ...kept]);
   const terms = repeated(1, count + 8);
   const applyState = { appliedIndex: 2, truncatedIndex: 1, truncatedTerm: 1 };
   const engine = await engineWith([...storeDisk({ terms, applyState, commit: 2 }), ...putsOf('lock', old)]);

@@ -175,7 +175,7 @@ async function waitsForAnswer(context: ScenarioContext): Promise<void> {
 async function sendsAgain(context: ScenarioContext): Promise<void> {
   const group = await startLeader(context, TERMS.slice(0, 4));
   await group.run(HEARTBEAT_TICKS, [1]);
-  const lost = 1 + runLeader(group, padding(context, 'heartbeats without a snapshot') * HEARTBEAT_TICKS, [2, 3]);
+  const lost = 1 + runLeader(group, padding(context, 'heartbeats without a snapshot') * HEARTBEAT_TICKS, 2);
   await expectAnotherSnapshot(group, lost > 1 ? `${lost} snapshots were lost` : 'A snapshot was lost');
 }
 
@@ -184,7 +184,7 @@ async function returnsAfterSilence(context: ScenarioContext): Promise<void> {
   const ticks = padding(context, 'silent ticks');
   const what = `A follower that needs a snapshot was silent for ${quantity(ticks, 'tick')}`;
   // A leader may repeat the snapshot now and then, as in `waitsForAnswer`.
-  const [again, limit] = [runLeader(group, ticks, [3]), 2 * Math.ceil(ticks / 20)];
+  const [again, limit] = [runLeader(group, ticks, 3), 2 * Math.ceil(ticks / 20)];
   check(again <= limit, PROPERTY, () => `${what}. Expected at most ${limit} more snapshots for it, found ${again}.`);
   await expectAnotherSnapshot(group, what);
 }
@@ -192,18 +192,19 @@ async function returnsAfterSilence(context: ScenarioContext): Promise<void> {
 /**
  * Ticks the leader, and proposes an entry now and then. It is much faster than `group.run`, because a report shows it
  * as one call.
- * @param reached the followers that get the leader's messages, apart from snapshots
+ * @param answering the follower that gets the heartbeats. Node 3 also gets the appends
  * @returns the number of lost snapshots
  */
-function runLeader(group: ScriptedGroup, ticks: number, reached: readonly number[]): number {
+function runLeader(group: ScriptedGroup, ticks: number, answering: number): number {
   let lost = 0;
-  const what = `${quantity(ticks, 'tick')}, with proposals, and responses from node ${reached.join(' and node ')}`;
+  const what = `${quantity(ticks, 'tick')}, with proposals, and heartbeat responses from node ${answering}`;
   group.repeat(1, what, ticks, (leader, i) => {
     if (i % 100 === 99) leader.propose(bytesOf('proposal'));
     leader.tick();
     for (const message of leader.takeMessages()) {
       if (isSnapshot(message)) lost++;
-      if (isSnapshot(message) || !reached.includes(message.to)) continue;
+      const isReceived = message.to === answering || (message.to === 3 && message.msgType === MessageType.MsgAppend);
+      if (isSnapshot(message) || !isReceived) continue;
       const follower = group.driver(message.to).node;
       follower.step(message);
       for (const response of follower.takeMessages()) leader.step(response);

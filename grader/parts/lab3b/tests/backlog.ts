@@ -5,22 +5,32 @@ import type { Proposal } from '#kit/store/store-peer';
 import type { FakeRegionPeer } from './fake-region-peer';
 import { NO_BACKLOG } from './fake-region-raft';
 
+/** The proposals of a backlog take long to create, so the peers of a store share them. */
+export class WaitingReads {
+  readonly waiting = new FakeCallback('A read that waits for its commit');
+  private readonly known = new Map<string, readonly Proposal[]>();
+
+  from(first: number, count: number, term: number): readonly Proposal[] {
+    return this.known.getOrInsertComputed(`${count} from ${first}@${term}`, () => {
+      const [proposals, callback] = [[] as Proposal[], this.waiting.view()];
+      for (let i = 0; i < count; i++) proposals.push({ index: first + i, term, callback });
+      return proposals;
+    });
+  }
+}
+
 /**
  * The many reads that a busy leader has proposed, and whose clients wait. They exist only during a call of the
  * solution, so a case sees just its own entries and proposals.
  */
 export class Backlog {
-  private readonly waiting = new FakeCallback('A read that waits for its commit');
-  /** The reads at the start of the log, until the peer applies its first entry. */
-  private ahead: readonly Proposal[] | undefined;
-  /** The reads at the end of the log. They are reused until the case's log or term reaches them. */
-  private behind: readonly Proposal[] = [];
   private isApplied = false;
 
   /** The peer's log must be empty. It then begins after the backlog. */
   constructor(
     private readonly peer: FakeRegionPeer,
     private readonly count: number,
+    private readonly reads: WaitingReads,
   ) {
     peer.startAfter(count);
   }
@@ -39,7 +49,7 @@ export class Backlog {
     peer.applyState = { appliedIndex: start, truncatedIndex: start, truncatedTerm: Math.min(start, 1) };
     peer.raftState = { ...raftState, hardState: { ...raftState.hardState, commit: start } };
     peer.raft.backlog = { commit: -count, applied: -count, lastIndex: 0 };
-    this.withProposals((this.ahead ??= this.proposals(start + 1, 1)), 0, name, call);
+    this.withProposals(this.reads.from(start + 1, count, 1), 0, name, call);
     Object.assign(peer, { applyState, raftState });
   }
 
@@ -51,34 +61,27 @@ export class Backlog {
     const { peer, count } = this;
     this.finish();
     if (count === 0) return call();
-    const [{ raftState }, { lastIndex, term }, [first]] = [peer, peer.raft.status(), this.behind];
-    if (first?.term !== term || first.index <= lastIndex + count + 1)
-      this.behind = this.proposals(lastIndex + 2 * count + 1, term);
-    const added = this.behind.at(-1)!.index - lastIndex;
+    const [{ raftState }, { lastIndex, term }] = [peer, peer.raft.status()];
+    // The index is rounded up, so that most calls have the same reads.
+    const reads = this.reads.from(count * (Math.ceil(lastIndex / count) + 2) + 1, count, term);
+    const added = reads.at(-1)!.index - lastIndex;
     peer.raft.backlog = { commit: count, applied: -count, lastIndex: added };
     const hardState = { ...raftState.hardState, commit: raftState.hardState.commit + count };
     peer.raftState = { hardState, lastIndex: lastIndex + added, lastTerm: term };
-    const result = this.withProposals(this.behind, peer.proposals.length, name, call);
+    const result = this.withProposals(reads, peer.proposals.length, name, call);
     peer.raftState = raftState;
     return result;
-  }
-
-  private proposals(first: number, term: number): Proposal[] {
-    const [proposals, callback] = [[] as Proposal[], this.waiting.view()];
-    for (let i = 0; i < this.count; i++) proposals.push({ index: first + i, term, callback });
-    return proposals;
   }
 
   private withProposals<Result>(reads: readonly Proposal[], at: number, name: string, call: () => Result): Result {
     const { peer } = this;
     peer.proposals = peer.proposals.slice(0, at).concat(reads, peer.proposals.slice(at));
     const result = call();
-    this.waiting.expectNothingYet(`${name} decides nothing about it`);
+    this.reads.waiting.expectNothingYet(`${name} decides nothing about it`);
     const { proposals } = peer;
-    const lost = reads.find(({ index, callback }, i) => {
-      const found = proposals[at + i];
-      return found?.index !== index || found.callback !== callback;
-    });
+    let kept = 0;
+    while (kept < reads.length && isSame(proposals[at + kept], reads[kept]!)) kept++;
+    const lost = reads[kept];
     check(
       lost === undefined,
       ONE_ANSWER,
@@ -88,4 +91,8 @@ export class Backlog {
     peer.raft.backlog = NO_BACKLOG;
     return result;
   }
+}
+
+function isSame(found: Proposal | undefined, read: Proposal): boolean {
+  return found === read || (found?.index === read.index && found.callback === read.callback);
 }

@@ -27,14 +27,19 @@ class BusyLeader {
   static async start(context: ScenarioContext, property: Property, stores?: readonly number[]): Promise<BusyLeader> {
     const store = await RegionStore.start(context);
     const peer = await store.peer(makeRegion(stores && { stores }));
-    return new BusyLeader(store, peer, property, padding(context, 'failed attempts'));
+    return new BusyLeader(store, peer, property, 2 + padding(context, 'failed attempts'));
   }
 
-  /** A report shows only the first attempt and the last ones. */
   send(request: AdminRequest, name: string, attempt: number): FakeCallback {
     const command = adminFor(this.peer.region, request);
-    const method = attempt === 1 || attempt >= this.attempts ? 'request' : 'repeatRequest';
-    return this.store[method](this.peer, command, `${name} (attempt ${attempt})`, this.property);
+    return this.store.request(this.peer, command, `${name} (attempt ${attempt})`, this.property);
+  }
+
+  /** Sends the command `attempts` times. `expect` checks the first attempt and the last one. */
+  fails(request: AdminRequest, name: string, expect: (callback: FakeCallback) => void, afterOthers?: () => void): void {
+    expect(this.send(request, name, 1));
+    this.store.repeatRequest(this.peer, adminFor(this.peer.region, request), this.attempts - 2, afterOthers);
+    expect(this.send(request, name, this.attempts));
   }
 }
 
@@ -42,8 +47,7 @@ class BusyLeader {
 function proposesAtLast(leader: BusyLeader, request: AdminRequest, name: string, property: Property): void {
   const { peer, attempts } = leader;
   peer.raft.isTransferring = true;
-  for (let attempt = 1; attempt <= attempts; attempt++)
-    leader.send(request, name, attempt).expectNotLeader('the leader transfers its leadership');
+  leader.fails(request, name, (callback) => callback.expectNotLeader('the leader transfers its leadership'));
   expectNothingProposed(peer, 0, property, `${name} was refused`);
   peer.raft.isTransferring = false;
   const callback = leader.send(request, name, attempts + 1);
@@ -71,27 +75,33 @@ export async function busyLeaderProposesSplit(context: ScenarioContext): Promise
 export async function busyLeaderTransfers(context: ScenarioContext): Promise<void> {
   const property = 'transfer command';
   const leader = await BusyLeader.start(context, property);
-  for (let attempt = 1; attempt <= leader.attempts + 1; attempt++) {
-    const callback = leader.send(transferTo(peerOf(7, 2)), 'A transfer to peer 72', attempt);
+  const expect = (callback: FakeCallback): void => {
     callback.expectDone('a transfer is answered when it has started');
     expectNewTransfer(leader.peer, property, callback.what);
-  }
+  };
+  leader.fails(transferTo(peerOf(7, 2)), 'A transfer to peer 72', expect, () => endTransfer(leader.peer));
 }
 
 export async function busyLeaderOfTwoHandsOver(context: ScenarioContext): Promise<void> {
   const property = 'leader of two peers';
   const leader = await BusyLeader.start(context, property, [1, 2]);
-  for (let attempt = 1; attempt <= leader.attempts + 1; attempt++) {
-    const callback = leader.send(removePeer(peerOf(7, 1)), 'The removal of the leader of two peers', attempt);
+  const expect = (callback: FakeCallback): void => {
     const next = callback.expectNotLeader('the other peer can remove this one when it leads').leader;
     checkEqual(next?.id, 72, property, `${callback.what}. Expected NotLeader with the peer`);
     expectNewTransfer(leader.peer, property, callback.what);
-  }
+  };
+  const name = 'The removal of the leader of two peers';
+  leader.fails(removePeer(peerOf(7, 1)), name, expect, () => endTransfer(leader.peer));
 }
 
 /** Expects one transfer to peer 72, and lets it time out. */
-function expectNewTransfer({ raft }: FakeRegionPeer, property: Property, what: string): void {
-  const targets = raft.transfers.splice(0).join(', ') || 'no peer';
+function expectNewTransfer(peer: FakeRegionPeer, property: Property, what: string): void {
+  const targets = peer.raft.transfers.join(', ') || 'no peer';
   checkEqual(targets, '72', property, `${what}. Expected a call of raft.transferLeader to`);
+  endTransfer(peer);
+}
+
+function endTransfer({ raft }: FakeRegionPeer): void {
+  raft.transfers.length = 0;
   raft.isTransferring = false;
 }

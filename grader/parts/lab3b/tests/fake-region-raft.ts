@@ -1,5 +1,4 @@
 import { FakeRaft } from '#grader/parts/scenarios/store/fake-raft';
-import { TypeKVError } from '#kit/errors';
 import { describeConfChange } from '#kit/raft/message';
 import type { RaftStatus } from '#kit/raft/state';
 import type { RegionRaft } from '#kit/store/region-peer';
@@ -38,7 +37,7 @@ export class FakeRegionRaft extends FakeRaft implements RegionRaft {
     if (reason !== undefined) {
       const code = isLeader ? 'ConfChangeRefused' : 'NotLeader';
       this.onCall(callsFake('raft.proposeConfChange', { given, gave: throws(`${code}: ${reason}`) }));
-      throw new TypeKVError(code, reason);
+      throw this.refusal(code, reason);
     }
     const entry = this.append(data, EntryType.EntryConfChange);
     this.proposedChanges.set(entry.index, change);

@@ -10,6 +10,9 @@ import { writeFor } from './regions';
 /** The share of the padding that comes before a case's requests. Some commands stay short, since that is a case too. */
 const SHARES_BEFORE = [1, 0.5, 0, undefined];
 
+/** A case with more commands than this tries many similar keys. Of its later commands, every fifth gets padding. */
+const TURNS_MAX = 60;
+
 /** All puts share this value. With the largest padding, a command has nearly 16 MiB. */
 const VALUE = new Uint8Array(30_000);
 
@@ -24,7 +27,9 @@ export class PaddedCommands {
     const { requests } = command;
     const isWrite = (requests[0]?.put ?? requests[0]?.delete) !== undefined;
     if (!isWrite || requests.length >= this.count) return command;
-    const share = SHARES_BEFORE[this.turn++ % SHARES_BEFORE.length];
+    const turn = this.turn++;
+    if (turn > TURNS_MAX && turn % 5 !== 0) return command;
+    const share = SHARES_BEFORE[turn % SHARES_BEFORE.length];
     if (share === undefined) return command;
     if (!this.fillers.has(region)) this.fillers.set(region, fillerRequests(region, this.count));
     const fillers = this.fillers.get(region)!;

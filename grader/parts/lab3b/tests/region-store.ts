@@ -26,7 +26,7 @@ import { AdminCmdType, type AdminRequest, type AdminResponse, type RaftCmdReques
 import { addsToBatch, commandFacts } from '#harness/trace/record-facts';
 
 import { expectAnswerOf, expectResponseTo } from './answer-fields';
-import { Backlog } from './backlog';
+import { Backlog, WaitingReads } from './backlog';
 import { FakeRegionPeer } from './fake-region-peer';
 import { PaddedCommands } from './padded-commands';
 import { RegionValues } from './region-values';
@@ -68,6 +68,8 @@ export class RegionStore {
   /** Fails the run if the last error of `checkEpoch` has changed. */
   private checkLastError = share({});
   private readonly backlogs = new Map<FakeRegionPeer, Backlog>();
+  private readonly reads = new WaitingReads();
+  private earlier: readonly WriteOperation[] | undefined;
   private readonly commands: PaddedCommands;
 
   private constructor(
@@ -93,7 +95,7 @@ export class RegionStore {
   /** Creates a peer that leads term 1, and writes its records to this store's disk. */
   async peer(region: Region, storeId = 1): Promise<FakeRegionPeer> {
     const peer = this.host(new FakeRegionPeer(region, storeId));
-    this.backlogs.set(peer, new Backlog(peer, this.padding('waiting proposals')));
+    this.backlogs.set(peer, new Backlog(peer, this.padding('waiting proposals'), this.reads));
     await this.scripted.engine.write([putRegion(region), putApplyState(region.id, peer.applyState)], { sync: true });
     return peer;
   }
@@ -166,14 +168,19 @@ export class RegionStore {
     return callback;
   }
 
-  /** Like `request` for a valid admin command, but without a backlog and notes. That is much faster. */
-  repeatRequest(peer: FakeRegionPeer, command: RaftCmdRequest, what: string, property: Property): FakeCallback {
-    const [callback, { onCall }] = [new FakeCallback(what, property), peer.raft];
-    peer.raft.onCall = () => undefined;
-    this.scripted.reportProgress();
-    this.functionOf(peer, PROPOSERS[command.adminRequest!.cmdType]!)(peer.view, command, callback.view());
-    peer.raft.onCall = onCall;
-    return callback;
+  /**
+   * Sends a valid admin command many times. That is fast, because it has no backlog and notes, and ignores the answers.
+   * @param afterEach is called after each attempt
+   */
+  repeatRequest(peer: FakeRegionPeer, command: RaftCmdRequest, times: number, afterEach?: () => void): void {
+    const [propose, { onCall }] = [this.functionOf(peer, PROPOSERS[command.adminRequest!.cmdType]!), peer.raft];
+    Object.assign(peer.raft, { onCall: () => undefined, isRepeating: true });
+    for (let i = 0; i < times; i++) {
+      this.scripted.reportProgress();
+      propose(peer.view, command, { answer: () => undefined, outcomeUnknown: () => undefined });
+      afterEach?.();
+    }
+    Object.assign(peer.raft, { onCall, isRepeating: false });
   }
 
   private functionOf(peer: FakeRegionPeer, name: Proposer): Propose {
@@ -184,15 +191,10 @@ export class RegionStore {
   }
 
   private backlogOf(peer: FakeRegionPeer): Backlog {
-    return this.backlogs.get(peer) ?? new Backlog(peer, 0);
+    return this.backlogs.get(peer) ?? new Backlog(peer, 0, this.reads);
   }
 
-  private propose(
-    peer: FakeRegionPeer,
-    command: RaftCmdRequest,
-    name: Proposer,
-    callback: FakeCallback,
-  ): FakeCallback {
+  private propose(peer: FakeRegionPeer, command: RaftCmdRequest, name: Proposer, callback: FakeCallback): FakeCallback {
     const { notes } = this.scripted;
     this.scripted.reportProgress();
     notes.proposes(peer, command, callback, name);
@@ -242,7 +244,7 @@ export class RegionStore {
     const checkBytes = share({ 'peer.region': peer.region, entry });
     const name = command.adminRequest?.split === undefined ? 'applyChangePeer' : 'applySplit';
     const earlier = this.padding('earlier operations in the batch');
-    const whole = earlier === 0 ? batch : repeated(EARLIER_OPERATION, earlier).concat(batch);
+    const whole = earlier === 0 ? batch : (this.earlier ??= repeated(EARLIER_OPERATION, earlier)).concat(batch);
     const applied = this.backlogOf(peer).whileApplying(name, () => this.callApply(peer, entry, command, whole));
     const own = whole.filter((operation) => operation !== EARLIER_OPERATION);
     const lead = 'An admin command was applied. Expected as the number of earlier operations in its batch';

@@ -27,7 +27,8 @@ export function equalLargeBytes(left: Uint8Array, right: Uint8Array): boolean {
   if (length < 1024 || length !== right.length) return equalBytes(left, right);
   const leftWords = new DataView(left.buffer, left.byteOffset, length);
   const rightWords = new DataView(right.buffer, right.byteOffset, length);
-  for (let i = 0; i < length - 4; i += 4) if (leftWords.getInt32(i, true) !== rightWords.getInt32(i, true)) return false;
+  for (let i = 0; i < length - 4; i += 4)
+    if (leftWords.getInt32(i, true) !== rightWords.getInt32(i, true)) return false;
   return leftWords.getInt32(length - 4) === rightWords.getInt32(length - 4);
 }
 

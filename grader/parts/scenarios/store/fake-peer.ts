@@ -65,8 +65,10 @@ export class FakePeer implements Omit<StorePeer, 'applyAdmin' | 'checkApply'> {
 
   send(message: Message): void {
     this.sent.push(message);
-    const content = describeInput(message);
-    this.raft.onCall({ what: `sends ${content}`, deed: 'sends', content, is: message.reject ? 'refusal' : undefined });
+    this.raft.onCall(() => {
+      const content = describeInput(message);
+      return { what: `sends ${content}`, deed: 'sends', content, is: message.reject ? 'refusal' : undefined };
+    });
     this.onSend(message);
   }
 

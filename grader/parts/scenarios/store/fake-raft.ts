@@ -19,14 +19,17 @@ export class FakeRaft implements PeerRaft {
   leader: number;
   /** If true, proposals fail, as on a leader that is transferring its leadership. */
   isTransferring = false;
+  /** If true, a refusal throws the same error as the last one, because a new stack takes long to capture. */
+  isRepeating = false;
   /** The number of commands that were proposed. */
   proposed = 0;
   /** All messages that were queued, in order. */
   readonly queued: Message[] = [];
-  /** Receives a note of each call of the solution that has an effect, for reports. */
-  onCall: (note: string | ResultNote) => void = () => undefined;
+  /** Receives a note of each call of the solution that has an effect. Only a report calls a function. */
+  onCall: (note: string | ResultNote | (() => ResultNote)) => void = () => undefined;
   /** Is called at each call of `advance`. */
   onAdvance: (done: Ready) => void = () => undefined;
+  private lastRefusal: TypeKVError | undefined;
   private log: Entry[] = [];
   /** The index before the first entry of `log`. */
   private start = 0;
@@ -58,12 +61,17 @@ export class FakeRaft implements PeerRaft {
     if (this.role !== 'leader' || this.isTransferring) {
       const why = this.isTransferring ? 'this leader transfers its leadership' : 'this node is not the leader';
       this.onCall(callsFake('raft.propose', { gave: throws(`NotLeader: ${why}`) }));
-      throw new TypeKVError('NotLeader', why);
+      throw this.refusal('NotLeader', why);
     }
     this.proposed++;
     const entry = this.append(data);
     this.onCall(callsFake('raft.propose', { gave: returns(`${entry.index}@${entry.term}`) }));
     return entry;
+  }
+
+  protected refusal(code: TypeKVError['code'], why: string): TypeKVError {
+    if (!this.isRepeating || this.lastRefusal?.message !== why) this.lastRefusal = new TypeKVError(code, why);
+    return this.lastRefusal;
   }
 
   /** Appends an entry in the current term. Without data, it is the no-op that begins a leader's term. */
@@ -164,7 +172,7 @@ export class FakeRaft implements PeerRaft {
     this.handedOut = this.lastIndex;
     this.messages = [];
     this.snapshot = undefined;
-    this.onCall(callsFake('raft.ready', { gave: returnsReady(ready) }));
+    this.onCall(() => callsFake('raft.ready', { gave: returnsReady(ready) }));
     return ready;
   }
 
@@ -216,5 +224,12 @@ export class FakeRaft implements PeerRaft {
 
 /** The entries of a ready are those of Raft's log, and `advance` reads the rest. Only the messages are given away. */
 function shareReady({ entries, committedEntries, hardState, snapshot }: Ready): (called: string) => void {
-  return share({ ready: { entries, committedEntries, hardState, snapshot } });
+  return share({
+    ready: { entries: sampleOf(entries), committedEntries: sampleOf(committedEntries), hardState, snapshot },
+  });
+}
+
+/** Freezes all entries. Bytes are slow to copy and compare, so it returns only the smaller entries near both ends. */
+function sampleOf(entries: readonly Entry[]): readonly Entry[] {
+  return frozen(entries).filter(({ data }, i) => data.length < 2 ** 20 && (i < 100 || i >= entries.length - 100));
 }

@@ -2,8 +2,9 @@ import type { Engine, EngineIterator, EngineSnapshot, WriteBatch, WriteOptions }
 import { RAFT_COLUMN_FAMILY, entryKey, raftStateKey } from '#kit/store/layout';
 import { toHex } from '#kit/bytes';
 import { callerOfInterface, currentStack } from '#harness/simulation/caller';
+import { describeThrown } from '#harness/simulation/failure-from';
 import { ownBatch } from '#harness/simulation/own-data';
-import type { PrintedFrame } from '#harness/trace/stack-frame';
+import { type PrintedFrame, stackFramesIn } from '#harness/trace/stack-frame';
 import type { Diagnosis } from '#harness/verdict/cause';
 
 export interface RecordedWrite {
@@ -11,7 +12,7 @@ export interface RecordedWrite {
   readonly sync: boolean;
 }
 
-/** A stack takes long to format, so only this many readers of an engine remember where they were opened. */
+/** A stack takes long to format, so a failure looks at only this many open readers. */
 const STACKS_MAX = 50;
 
 /** An engine that records its writes and can fail them. */
@@ -23,9 +24,8 @@ export class RecordedEngine implements Engine {
   onWritten: () => void = () => undefined;
   /** Is called when a write fails with an injected error. */
   onFailed: (write: RecordedWrite, error: Error) => void = () => undefined;
-  /** The open readers, each with the stack that opened it. */
-  private readonly readers = new Map<EngineSnapshot, readonly PrintedFrame[]>();
-  private opened = 0;
+  /** The open readers, each with an error that has the stack that opened it. */
+  private readonly readers = new Map<EngineSnapshot, Error>();
   private failing: { readonly error: Error; readonly which: (write: RecordedWrite) => boolean } | undefined;
   private restricted: Engine | undefined;
 
@@ -54,7 +54,7 @@ export class RecordedEngine implements Engine {
 
   snapshot(): EngineSnapshot {
     const reader = this.engine.snapshot();
-    this.readers.set(reader, ++this.opened <= STACKS_MAX ? currentStack() : []);
+    this.readers.set(reader, new Error('to see the stack'));
     const close = (): void => {
       this.readers.delete(reader);
       reader.close();
@@ -70,7 +70,12 @@ export class RecordedEngine implements Engine {
 
   /** Describes the open readers and the call sites that opened them. */
   describeOpenReaders(): string {
-    const callers = new Set([...this.readers.values()].map((stack) => callerOfInterface(stack)));
+    const callers = new Set(
+      this.readers
+        .values()
+        .take(STACKS_MAX)
+        .map((error) => callerOfInterface(stackOf(error))),
+    );
     callers.delete('');
     return callers.size === 0
       ? `${this.readers.size}`
@@ -79,8 +84,8 @@ export class RecordedEngine implements Engine {
 
   /** The diagnosis of a failure about the open readers. */
   leak(): Diagnosis {
-    const [stack] = this.readers.values();
-    return { cause: { kind: 'open reader' }, stack };
+    const [error] = this.readers.values();
+    return { cause: { kind: 'open reader' }, stack: error && stackOf(error) };
   }
 
   /** Returns the one object that is passed to the solution. It exposes only the methods of `Engine`. */
@@ -97,6 +102,11 @@ export class RecordedEngine implements Engine {
   fail(error: Error, which: (write: RecordedWrite) => boolean): void {
     this.failing = { error, which };
   }
+}
+
+/** `callerOfInterface` finds the folder of TypeKV by the first frame of `currentStack`, so that frame comes first. */
+function stackOf(error: Error): PrintedFrame[] {
+  return [...currentStack().slice(0, 1), ...stackFramesIn(describeThrown(error).replaceAll('\\', '/'))];
 }
 
 /** Wraps an iterator so that it exposes only the methods of `EngineIterator`. */

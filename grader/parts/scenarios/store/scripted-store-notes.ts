@@ -93,7 +93,7 @@ export class ScriptedStoreNotes {
       'fake peer',
     );
     this.lanes.set(peer, lane);
-    peer.raft.onCall = (what) => lane.result(() => what);
+    peer.raft.onCall = (note) => lane.result(typeof note === 'function' ? note : () => note);
     return lane;
   }
 

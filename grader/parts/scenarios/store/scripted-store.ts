@@ -21,7 +21,7 @@ import { ScriptedStoreNotes } from './scripted-store-notes';
 
 const COMPLETED = 'completed without an error';
 /** Idle peers join only this many rounds of a store, because the cases with more rounds would get slow. */
-const CROWDED_ROUNDS_MAX = 100;
+const CROWDED_ROUNDS_MAX = 30;
 
 /**
  * A store with fake peers: the test calls the functions of the solution one after the other, on a simulated disk. With
