@@ -77,7 +77,7 @@ export async function installsOverLongLog(context: ScenarioContext, code: Script
   const largeBytes = hasLargest(context, LOG_PADDING) ? 4 * MIB : 0;
   const old = [largeEntry('f', largeBytes + 1), ...keys.filter((_, i) => i % 3 !== 0)];
   const kept = keys.filter((_, i) => i % 3 !== 1).map(({ key, value }, i) => ({ key, value: i % 4 < 2 ? value : key }));
-  const entries = withLocks(NEW_DATA, [largeEntry('f', largeBytes + 2), ...kept]);
+  const entries = withLocks(NEW_DATA, [largeEntry('f', 2), ...kept]);
   const terms = repeated(1, count + 8);
   const applyState = { appliedIndex: 2, truncatedIndex: 1, truncatedTerm: 1 };
   const engine = await engineWith([...storeDisk({ terms, applyState, commit: 2 }), ...putsOf('lock', old)]);
@@ -149,11 +149,15 @@ export async function receivesWithLongLog(context: ScenarioContext): Promise<voi
 
 /** A leader sends the same snapshot again and again, because the responses are lost. Then many newer ones follow. */
 export async function receivesManySnapshots(context: ScenarioContext): Promise<void> {
-  const count = padding(context, 'snapshots in a row', MANY);
+  const count = padding(context, 'snapshots in a row');
   const node = await SnapshotNode.start(context, { property: RECEIVING, storage: storageWith([1]) });
   replacesLog(node, { index: 20, term: 3 });
-  for (let i = 0; i < count; i++) keepsLog(node, { index: 20, term: 3 }, { lastIndex: 20, commit: 20 });
-  for (let i = 0; i < count; i++) replacesLog(node, { index: 21 + i, term: 3 });
+  node.receiveMany(4, count, () => ({ index: 20, term: 3 }));
+  keepsLog(node, { index: 20, term: 3 }, { lastIndex: 20, commit: 20 });
+  replacesLog(node, { index: 21, term: 3 });
+  node.receiveMany(4, count, (i) => ({ index: 22 + i, term: 3 }));
+  keepsLog(node, { index: 21 + count, term: 3 }, { lastIndex: 21 + count, commit: 21 + count });
+  replacesLog(node, { index: 22 + count, term: 3 });
 }
 
 function describeArrival({ status }: SnapshotNode, { index, term }: Position): string {

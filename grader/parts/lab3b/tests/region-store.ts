@@ -26,15 +26,23 @@ import { AdminCmdType, type AdminRequest, type AdminResponse, type RaftCmdReques
 import { addsToBatch, commandFacts } from '#harness/trace/record-facts';
 
 import { expectAnswerOf, expectResponseTo } from './answer-fields';
-import { Backlog } from './backlog';
+import { Backlog, WaitingReads } from './backlog';
 import { FakeRegionPeer } from './fake-region-peer';
 import { PaddedCommands } from './padded-commands';
 import { RegionValues } from './region-values';
 import { adminFor, copyRegion } from './regions';
 
 type Propose = (peer: RegionPeer, command: RaftCmdRequest, callback: Callback) => void;
+type Proposer = 'proposeChangePeer' | 'proposeSplit' | 'transferLeader';
 
-const EARLIER_OPERATION = frozen(putOperation('e', 'of an earlier entry'));
+const PROPOSERS: Partial<Record<AdminCmdType, Proposer>> = {
+  [AdminCmdType.ChangePeer]: 'proposeChangePeer',
+  [AdminCmdType.Split]: 'proposeSplit',
+  [AdminCmdType.TransferLeader]: 'transferLeader',
+};
+
+/** With the largest padding, the earlier operations of a batch have more than 16 MiB. */
+const EARLIER_OPERATION = frozen(putOperation('e', 'of an earlier entry'.padEnd(1024)));
 
 /** How far an entry can have come before it is applied. */
 export const STAGES = ['appended', 'committed'] as const;
@@ -60,6 +68,8 @@ export class RegionStore {
   /** Fails the run if the last error of `checkEpoch` has changed. */
   private checkLastError = share({});
   private readonly backlogs = new Map<FakeRegionPeer, Backlog>();
+  private readonly reads = new WaitingReads();
+  private earlier: readonly WriteOperation[] | undefined;
   private readonly commands: PaddedCommands;
 
   private constructor(
@@ -85,7 +95,7 @@ export class RegionStore {
   /** Creates a peer that leads term 1, and writes its records to this store's disk. */
   async peer(region: Region, storeId = 1): Promise<FakeRegionPeer> {
     const peer = this.host(new FakeRegionPeer(region, storeId));
-    this.backlogs.set(peer, new Backlog(peer, this.padding('waiting proposals')));
+    this.backlogs.set(peer, new Backlog(peer, this.padding('waiting proposals'), this.reads));
     await this.scripted.engine.write([putRegion(region), putApplyState(region.id, peer.applyState)], { sync: true });
     return peer;
   }
@@ -152,36 +162,45 @@ export class RegionStore {
       callback.answer(refusal(peer.raft.term, refused));
       return callback;
     }
-    const type = command.adminRequest?.cmdType;
-    if (type === AdminCmdType.ChangePeer) return this.propose(peer, command, 'proposeChangePeer', callback);
-    if (type === AdminCmdType.Split) return this.propose(peer, command, 'proposeSplit', callback);
-    if (type === AdminCmdType.TransferLeader) return this.propose(peer, command, 'transferLeader', callback);
+    const name = command.adminRequest && PROPOSERS[command.adminRequest.cmdType];
+    if (name !== undefined) return this.propose(peer, command, name, callback);
     this.backlogOf(peer).whileProposing('proposeCommand', () => this.scripted.proposeFor(peer, command, callback));
     return callback;
   }
 
-  private backlogOf(peer: FakeRegionPeer): Backlog {
-    return this.backlogs.get(peer) ?? new Backlog(peer, 0);
+  /**
+   * Sends a valid admin command many times. That is fast, because it has no backlog and notes, and ignores the answers.
+   * @param afterEach is called after each attempt
+   */
+  repeatRequest(peer: FakeRegionPeer, command: RaftCmdRequest, times: number, afterEach?: () => void): void {
+    const [propose, { onCall }] = [this.functionOf(peer, PROPOSERS[command.adminRequest!.cmdType]!), peer.raft];
+    Object.assign(peer.raft, { onCall: () => undefined, isRepeating: true });
+    for (let i = 0; i < times; i++) {
+      this.scripted.reportProgress();
+      propose(peer.view, command, { answer: () => undefined, outcomeUnknown: () => undefined });
+      afterEach?.();
+    }
+    Object.assign(peer.raft, { onCall, isRepeating: false });
   }
 
-  private propose(
-    peer: FakeRegionPeer,
-    command: RaftCmdRequest,
-    name: 'proposeChangePeer' | 'proposeSplit' | 'transferLeader',
-    callback: FakeCallback,
-  ): FakeCallback {
+  private functionOf(peer: FakeRegionPeer, name: Proposer): Propose {
+    const code = this.scripted.codeFor(peer);
+    if (name === 'proposeChangePeer') return code.load('#labs/lab3b/change-peer').proposeChangePeer;
+    if (name === 'proposeSplit') return code.load('#labs/lab3b/split').proposeSplit;
+    return code.load('#labs/lab3b/transfer-leader').transferLeader;
+  }
+
+  private backlogOf(peer: FakeRegionPeer): Backlog {
+    return this.backlogs.get(peer) ?? new Backlog(peer, 0, this.reads);
+  }
+
+  private propose(peer: FakeRegionPeer, command: RaftCmdRequest, name: Proposer, callback: FakeCallback): FakeCallback {
     const { notes } = this.scripted;
     this.scripted.reportProgress();
     notes.proposes(peer, command, callback, name);
-    const code = this.scripted.codeFor(peer);
-    const functions: Readonly<Record<typeof name, () => Propose>> = {
-      proposeChangePeer: () => code.load('#labs/lab3b/change-peer').proposeChangePeer,
-      proposeSplit: () => code.load('#labs/lab3b/split').proposeSplit,
-      transferLeader: () => code.load('#labs/lab3b/transfer-leader').transferLeader,
-    };
     const checkBytes = share({ 'peer.region': peer.region, command });
     const before = peer.raft.entries.length;
-    this.backlogOf(peer).whileProposing(name, () => functions[name]()(peer.view, command, callback.view()));
+    this.backlogOf(peer).whileProposing(name, () => this.functionOf(peer, name)(peer.view, command, callback.view()));
     callback.mayTakeEffect = peer.raft.entries.length > before;
     checkBytes(name);
     notes.returned([peer], name);
@@ -225,7 +244,7 @@ export class RegionStore {
     const checkBytes = share({ 'peer.region': peer.region, entry });
     const name = command.adminRequest?.split === undefined ? 'applyChangePeer' : 'applySplit';
     const earlier = this.padding('earlier operations in the batch');
-    const whole = earlier === 0 ? batch : repeated(EARLIER_OPERATION, earlier).concat(batch);
+    const whole = earlier === 0 ? batch : (this.earlier ??= repeated(EARLIER_OPERATION, earlier)).concat(batch);
     const applied = this.backlogOf(peer).whileApplying(name, () => this.callApply(peer, entry, command, whole));
     const own = whole.filter((operation) => operation !== EARLIER_OPERATION);
     const lead = 'An admin command was applied. Expected as the number of earlier operations in its batch';
