@@ -123,8 +123,8 @@ test('large inputs that do not matter are removed, even if the search for the th
       return keys! > 5_000 ? Promise.reject(violation('never both', 'too many')) : Promise.resolve();
     },
   };
-  const { run } = await shrunkOf(scenario, { maxEvents: 2_100 });
-  expect(run.inputs.sizes).toEqual({ 'other keys': PADDING_MAX, 'other locks': 1, 'other versions': 1 });
+  const { variation } = await shrunkOf(scenario, { maxEvents: 2_100 });
+  expect(variation.sizes).toEqual({ 'other keys': PADDING_MAX, 'other locks': 1, 'other versions': 1 });
 });
 
 test('a case that runs only with the largest padding still fails after its sizes are shrunk', async () => {

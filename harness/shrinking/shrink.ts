@@ -421,9 +421,11 @@ class Search {
     const run = isShrunk
       ? await this.run(this.best.seed, this.variation, { keepEvents: true, maxEvents: Infinity })
       : this.best;
+    // A report takes the amount of padding from these sizes, so it needs those that were not reduced, too.
+    const sizes = this.variation.sizes && { sizes: run.inputs.sizes };
     return {
       seed: this.best.seed,
-      variation: this.variation,
+      variation: { ...this.variation, ...sizes },
       run,
       events: countEvents(run),
       threshold,
