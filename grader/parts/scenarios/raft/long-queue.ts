@@ -54,12 +54,26 @@ export function withLongQueue(context: ScenarioContext, Node: RaftNodeClass): Ra
   const amount = context.setting(QUEUED_MESSAGES);
   if (amount === 0) return Node;
   const queue = new LongQueue(context.inputs.size('queued messages', amount));
+  return new Proxy(busyClasses.getOrInsertComputed(Node, busyClass), {
+    construct(Busy, parameters: ConstructorParameters<RaftNodeClass>) {
+      const node = new Busy(...parameters);
+      queues.set(node, queue);
+      return node;
+    },
+  });
+}
+
+/** With a subclass for each node, V8 could not optimize the methods of a node for the rest of the grade. */
+const busyClasses = new WeakMap<RaftNodeClass, RaftNodeClass>();
+const queues = new WeakMap<RaftNode, LongQueue>();
+
+function busyClass(Node: RaftNodeClass): RaftNodeClass {
   class BusyNode extends Node {}
   for (const name of INPUTS) {
     const input = Node.prototype[name];
     Object.defineProperty(BusyNode.prototype, name, {
       value(this: RaftNode, ...parameters: unknown[]): unknown {
-        return queue.during(this.inspect(), () => Reflect.apply(input, this, parameters));
+        return queues.get(this)!.during(this.inspect(), () => Reflect.apply(input, this, parameters));
       },
     });
   }
