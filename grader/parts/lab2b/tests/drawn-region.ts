@@ -160,10 +160,8 @@ export class DrawnRegion {
     const entries = commands.map((command, i) => {
       // An entry without data begins a term.
       if (i === 0 && isNewTerm) return makeEntry(term, first);
-      return this.model.remember(
-        makeEntry(term, first + i, encoded.getOrInsertComputed(command, encodeCommand)),
-        command,
-      );
+      if (!encoded.has(command)) encoded.set(command, encodeCommand(command));
+      return this.model.remember(makeEntry(term, first + i, encoded.get(command)), command);
     });
     this.replaceWith(entries, term);
   }

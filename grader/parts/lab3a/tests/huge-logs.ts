@@ -35,7 +35,8 @@ const BACKLOGS: readonly { readonly long: number; readonly change: (log: PaddedL
 export async function findsChangeInHugeLog(context: ScenarioContext): Promise<void> {
   const logs = new Map<number, PaddedLog>();
   for (const { long, change } of context.inputs.some('logs', BACKLOGS)) {
-    const log = logs.getOrInsertComputed(long, () => paddedLog(context, long));
+    const log = logs.get(long) ?? paddedLog(context, long);
+    logs.set(long, log);
     const [applied, commit, index] = [log.index(1), log.index(4), change(log)];
     const entries = log.entries([1, 1, 1, 1, 1, 1]).with(index - 1, changeEntry(1, index, addNode(4)));
     const storage = storageOfLog(entries, commit);

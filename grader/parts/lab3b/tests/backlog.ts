@@ -11,11 +11,13 @@ export class WaitingReads {
   private readonly known = new Map<string, readonly Proposal[]>();
 
   from(first: number, count: number, term: number): readonly Proposal[] {
-    return this.known.getOrInsertComputed(`${count} from ${first}@${term}`, () => {
+    const key = `${count} from ${first}@${term}`;
+    if (!this.known.has(key)) {
       const [proposals, callback] = [[] as Proposal[], this.waiting.view()];
       for (let i = 0; i < count; i++) proposals.push({ index: first + i, term, callback });
-      return proposals;
-    });
+      this.known.set(key, proposals);
+    }
+    return this.known.get(key)!;
   }
 }
 

@@ -54,7 +54,8 @@ export function withLongQueue(context: ScenarioContext, Node: RaftNodeClass): Ra
   const amount = context.setting(QUEUED_MESSAGES);
   if (amount === 0) return Node;
   const queue = new LongQueue(context.inputs.size('queued messages', amount));
-  return new Proxy(busyClasses.getOrInsertComputed(Node, busyClass), {
+  if (!busyClasses.has(Node)) busyClasses.set(Node, busyClass(Node));
+  return new Proxy(busyClasses.get(Node)!, {
     construct(Busy, parameters: ConstructorParameters<RaftNodeClass>) {
       const node = new Busy(...parameters);
       queues.set(node, queue);
