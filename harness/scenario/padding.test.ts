@@ -84,7 +84,7 @@ test.each([16, 255, 5_000, 16_384])('shrinking finds that %d keys pass, and one 
 
 test('if the budget ends early, the threshold has two sizes that were really tried', async () => {
   const { threshold } = await shrunkOf(failsAbove(5_000), { maxEvents: 2_100 });
-  expect(threshold).toEqual({ name: 'other keys', passesWith: 512, failsWith: PADDING_MAX });
+  expect(threshold).toEqual({ name: 'other keys', passesWith: 4_096, failsWith: 8_192 });
 });
 
 test('a failure that needs little or no padding has no threshold', async () => {
@@ -123,8 +123,8 @@ test('large inputs that do not matter are removed, even if the search for the th
       return keys! > 5_000 ? Promise.reject(violation('never both', 'too many')) : Promise.resolve();
     },
   };
-  const { variation } = await shrunkOf(scenario, { maxEvents: 2_100 });
-  expect(variation.sizes).toEqual({ 'other keys': PADDING_MAX, 'other locks': 1, 'other versions': 1 });
+  const { variation } = await shrunkOf(scenario, { maxEvents: 2_300 });
+  expect(variation.sizes).toEqual({ 'other keys': 16_384, 'other locks': 1, 'other versions': 1 });
 });
 
 test('a case that runs only with the largest padding still fails after its sizes are shrunk', async () => {
@@ -136,4 +136,18 @@ test('a case that runs only with the largest padding still fails after its sizes
   };
   const { run, threshold } = await shrunkOf(scenario);
   expect([run.failure?.message, threshold?.failsWith]).toEqual(['too many', 21]);
+});
+
+test('no candidate has a large input if the failure needs only a few items of one kind', async () => {
+  const largest: number[] = [];
+  const scenario: Scenario = {
+    ...failsAbove(0),
+    run(context) {
+      const sizes = ['other locks', 'other keys', 'other versions'].map((name) => padding(context, name));
+      largest.push(Math.max(...sizes));
+      return sizes[1]! > 20 ? Promise.reject(violation('never both', 'too many')) : Promise.resolve();
+    },
+  };
+  const { threshold } = await shrunkOf(scenario);
+  expect([threshold?.failsWith, Math.max(...largest.slice(1))]).toEqual([21, 64]);
 });

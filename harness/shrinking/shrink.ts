@@ -1,6 +1,6 @@
 import type { CodeSource } from '#harness/simulation/code-source';
 import type { RunVariation, Timetable } from '#harness/scenario/context';
-import type { InputValues, SizeThreshold } from '#harness/scenario/inputs';
+import type { InputValues, SizeThreshold, Sizes } from '#harness/scenario/inputs';
 import { PADDING } from '#harness/scenario/padding';
 import { type RunOptions, type RunResult, maxEventsOf, runScenario } from '#harness/scenario/run-scenario';
 import type { Scenario } from '#harness/scenario/scenario';
@@ -210,17 +210,17 @@ class Search {
   }
 
   private sizeTrials(): SizeTrials {
-    const withSize = (name: string, size: number): RunVariation => {
+    const withSizes = (changed: Sizes): RunVariation => {
       // Only the failing part runs. Otherwise a candidate that passes the first part would run all others.
       const part = this.best.part === 1 ? 1 : this.variation.part;
-      return { ...(part && { part }), sizes: { ...this.variation.sizes, [name]: size } };
+      return { ...(part && { part }), sizes: { ...this.variation.sizes, ...changed } };
     };
     return {
       sizes: () => this.best.inputs.sizes,
       hasBudget: () => this.hasBudgetForInputs(),
-      fails: (name, size) => this.tryInputs(withSize(name, size)),
-      passes: async (name, size) => {
-        const variation = { ...this.variation, ...withSize(name, size) };
+      fails: (changed) => this.tryInputs(withSizes(changed)),
+      passes: async (changed) => {
+        const variation = { ...this.variation, ...withSizes(changed) };
         const { failure } = await this.run(this.best.seed, variation, { keepEvents: false, maxEvents: Infinity });
         return failure === undefined;
       },

@@ -3,21 +3,26 @@ import type { SizeThreshold, Sizes } from '#harness/scenario/inputs';
 /** Up to this size, an input is simply what the case needs. A report mentions only a larger one. */
 const SMALL_SIZE_MAX = 8;
 
-/** The runs that the search needs. Each has the sizes of the best run so far, apart from the one that it names. */
+/** The factor between the common limits that are tried. */
+const GROWTH = 4;
+
+/** The runs that the search needs. Each has the sizes of the best run so far, apart from the changed ones. */
 export interface SizeTrials {
   /** The sizes of the best run. */
   sizes(): Sizes;
   hasBudget(): boolean;
   /** Whether the run reproduces the failure. If so, it becomes the best run. */
-  fails(name: string, size: number): Promise<boolean>;
+  fails(changed: Sizes): Promise<boolean>;
   /** Whether the run has no failure at all. This run is not charged to the budget. */
-  passes(name: string, size: number): Promise<boolean>;
+  passes(changed: Sizes): Promise<boolean>;
 }
 
 /** Searches for the smallest inputs with which a run still fails. */
 export class SizeSearch {
   /** For each input, the largest size that was tried and did not reproduce the failure. */
   private readonly tooSmall = new Map<string, number>();
+  /** The largest limit for all inputs that did not reproduce the failure. */
+  private commonTooSmall = 0;
 
   /** @param replayed the sizes of a replay file, which are minimal already */
   constructor(
@@ -26,13 +31,25 @@ export class SizeSearch {
   ) {}
 
   /**
-   * A case often has several large inputs, of which the failure needs only one. The others are removed first, because
-   * they would make each run of the bisection expensive.
+   * A case often has several large inputs, of which the failure needs only one. A run with any large input is
+   * expensive, so all are reduced together first. Then the others are removed, and only then the bisection begins.
    */
   async minimize(): Promise<void> {
-    const names = Object.keys(this.trials.sizes());
-    for (const name of names) await this.step(name);
-    for (const name of names) while (await this.step(name));
+    await this.reduceTogether();
+    for (const name of Object.keys(this.trials.sizes())) await this.step(name);
+    const needed = Object.entries(this.trials.sizes()).flatMap(([name, size]) => (size > 1 ? [name] : []));
+    if (needed.length === 1 && this.commonTooSmall > 0) this.tooSmall.set(needed[0]!, this.commonTooSmall);
+    for (const name of needed) while (await this.step(name));
+  }
+
+  /** Gives all inputs the same limit, and raises it until the run fails. */
+  private async reduceTogether(): Promise<void> {
+    const sizes = Object.entries(this.trials.sizes());
+    for (let limit = 1; sizes.some(([, size]) => size > limit) && this.trials.hasBudget(); limit *= GROWTH) {
+      const limited = Object.fromEntries(sizes.map(([name, size]) => [name, Math.min(size, limit)]));
+      if (await this.trials.fails(limited)) return;
+      this.commonTooSmall = limit;
+    }
   }
 
   /**
@@ -45,7 +62,7 @@ export class SizeSearch {
     const [tooSmall, failing] = [this.tooSmall.get(name) ?? 0, this.trials.sizes()[name] ?? 0];
     if (tooSmall + 1 >= failing || !this.trials.hasBudget()) return false;
     const size = Math.min(Math.max(1, 2 * tooSmall), Math.floor((tooSmall + failing) / 2));
-    if (!(await this.trials.fails(name, size))) this.tooSmall.set(name, size);
+    if (!(await this.trials.fails({ [name]: size }))) this.tooSmall.set(name, size);
     return true;
   }
 
@@ -55,9 +72,12 @@ export class SizeSearch {
    */
   async findThreshold(): Promise<SizeThreshold | undefined> {
     for (const [name, failsWith] of Object.entries(this.trials.sizes())) {
-      const passesWith = name in this.replayed ? failsWith - 1 : this.tooSmall.get(name);
-      if (passesWith === undefined || passesWith < SMALL_SIZE_MAX || passesWith >= failsWith) continue;
-      if (await this.trials.passes(name, passesWith)) return { name, passesWith, failsWith };
+      const tried = this.tooSmall.get(name) ?? 0;
+      // If the budget has ended early, the common limit may be the best guess.
+      const guess = this.commonTooSmall < failsWith ? Math.max(tried, this.commonTooSmall) : tried;
+      const passesWith = name in this.replayed ? failsWith - 1 : guess;
+      if (passesWith < SMALL_SIZE_MAX || passesWith >= failsWith) continue;
+      if (await this.trials.passes({ [name]: passesWith })) return { name, passesWith, failsWith };
     }
     return undefined;
   }
