@@ -151,3 +151,16 @@ test('no candidate has a large input if the failure needs only a few items of on
   const { threshold } = await shrunkOf(scenario);
   expect([threshold?.failsWith, Math.max(...largest.slice(1))]).toEqual([21, 64]);
 });
+
+test('a run that the end of the budget has stopped does not count as one that passes', async () => {
+  const scenario: Scenario = {
+    ...failsAbove(0),
+    async run(context) {
+      const keys = padding(context, 'other keys');
+      for (let i = 0; i < keys; i++) await context.simulation.sleep(0);
+      if (keys > 1_500) throw violation('never both', 'too many');
+    },
+  };
+  const { threshold } = await shrunkOf(scenario, { maxEvents: 3_500 });
+  expect(threshold).toEqual({ name: 'other keys', passesWith: 1_024, failsWith: PADDING_MAX });
+});

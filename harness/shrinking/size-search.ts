@@ -48,7 +48,7 @@ export class SizeSearch {
     for (let limit = 1; sizes.some(([, size]) => size > limit) && this.trials.hasBudget(); limit *= GROWTH) {
       const limited = Object.fromEntries(sizes.map(([name, size]) => [name, Math.min(size, limit)]));
       if (await this.trials.fails(limited)) return;
-      this.commonTooSmall = limit;
+      if (this.trials.hasBudget()) this.commonTooSmall = limit;
     }
   }
 
@@ -62,7 +62,9 @@ export class SizeSearch {
     const [tooSmall, failing] = [this.tooSmall.get(name) ?? 0, this.trials.sizes()[name] ?? 0];
     if (tooSmall + 1 >= failing || !this.trials.hasBudget()) return false;
     const size = Math.min(Math.max(1, 2 * tooSmall), Math.floor((tooSmall + failing) / 2));
-    if (!(await this.trials.fails({ [name]: size }))) this.tooSmall.set(name, size);
+    const fails = await this.trials.fails({ [name]: size });
+    // The end of the budget may have stopped the run before its failure.
+    if (!fails && this.trials.hasBudget()) this.tooSmall.set(name, size);
     return true;
   }
 
