@@ -131,6 +131,17 @@ interface Mixture {
   readonly usual: KeyState;
 }
 
+/** Each key must get the lock of its own mutation, and all of them in one batch. */
+export async function locksEachKindOfMany(context: ScenarioContext): Promise<void> {
+  const keys = paddedKeys([OWN_PUT], OWN_DELETE, padding(context, 'other keys', REQUEST_KEYS));
+  await expectAmongPadding(await CheckedRegion.start(context), 'kvPrewrite', prewriteOfKeys(keys), {
+    keys,
+    response: { errors: [] },
+    writes: recordsOfKeys(keys),
+    property: 'prewrite',
+  });
+}
+
 export async function prewritesTheRest(context: ScenarioContext, { special, usual }: Mixture): Promise<void> {
   const keys = paddedKeys(special, usual, padding(context, 'other keys', PREWRITE_KEYS));
   const region = await CheckedRegion.start(context, recordsOfKeys(keys));

@@ -31,6 +31,7 @@ import {
   PARTLY_PREWRITTEN,
   conflictBehindManyRollbacks,
   lockOutlastsRequests,
+  locksEachKindOfMany,
   obstaclesAmongNewKeys,
   obstaclesAmongOwnLocks,
   prewritesTheRest,
@@ -48,6 +49,7 @@ export const prewriteLocks = gradedTest('lab4b', 'prewrite-locks', {
   docsAnchor: 'prewrite',
   cases: () => [
     testCase('kvPrewrite locks each key, and stores the values of puts', locksEachKind, { each: BASES }),
+    testCase('kvPrewrite locks many keys in one batch', locksEachKindOfMany, { onlyWith: PADDING }),
     testCase('kvPrewrite locks similar keys, and stores any bytes unchanged', anyBytes),
     testCase('kvPrewrite locks extreme keys', prewritesEveryKey, { each: [extremeChanges], onlyWith: EXTREME_KEYS }),
     testCase('kvPrewrite locks thousands of keys', prewritesEveryKey, { each: [manyChanges], onlyWith: PADDING }),

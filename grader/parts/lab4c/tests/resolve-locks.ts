@@ -13,12 +13,19 @@ import {
   valuesOf,
 } from '#grader/parts/scenarios/mvcc/extreme-data';
 import { PADDED_EVENTS_MAX } from '#grader/parts/scenarios/mvcc/real-sizes';
-import { committed, committedPut, lockedBy, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
+import {
+  MANY_KEYS,
+  committed,
+  committedPut,
+  lockedBy,
+  rolledBack,
+  storedValue,
+} from '#grader/parts/scenarios/mvcc/records';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { PADDING } from '#harness/scenario/padding';
+import { PADDING, padding } from '#harness/scenario/padding';
 import type { WriteBatch } from '#kit/engine';
 import { WriteKind } from '#kit/mvcc/write';
 
@@ -74,6 +81,7 @@ export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
     testCase('kvResolveLock with a commit timestamp commits all locks of its transaction', commits),
     testCase('kvResolveLock with commitVersion 0 rolls back all locks of its transaction', rollsBack),
     testCase('kvResolveLock succeeds and writes nothing if its transaction has no lock', nothingLocked),
+    testCase('kvResolveLock resolves many locks', manyLocks, { onlyWith: PADDING }),
     testCase('kvResolveLock resolves the lock of each of several similar keys', anyBytes),
     testCase('Extreme keys can be resolved', resolvesExtremeKeys, { onlyWith: EXTREME_KEYS }),
     testCase('kvResolveLock finds its locks among many others', resolvesAmongOtherLocks, { onlyWith: PADDING }),
@@ -118,6 +126,17 @@ async function rollsBack(context: ScenarioContext): Promise<void> {
   const rollbacks = ['', 'a', 'b', 'g', 'z'].map((key) => rolledBack(key, 20n));
   const why = 'All keys that transaction 20 has locked must be rolled back, with records, and nothing else may change.';
   await expectResolved(context, [...others, ...VALUES, ...LOCKS], 0n, [...others, ...rollbacks], why);
+}
+
+/** Resolves many locks that are interleaved with the locks of another transaction. */
+async function manyLocks(context: ScenarioContext): Promise<void> {
+  const kind = WriteKind.Delete;
+  const names = MANY_KEYS.slice(0, padding(context, 'keys', MANY_KEYS.length));
+  const others = names.map((key) => lockedBy(`${key}, another`, 30n, { primary: 'p' }));
+  const locks = names.map((key) => lockedBy(key, 20n, { primary: 'f', kind }));
+  const why = `All ${names.length} locks of transaction 20 must be resolved, however many there are.`;
+  const commits = names.map((key) => committed(key, kind, 20n, 25n));
+  await expectResolved(context, [...others, ...locks], 25n, [...others, ...commits], why);
 }
 
 async function anyBytes(context: ScenarioContext): Promise<void> {
