@@ -65,8 +65,8 @@ export class RegionModel {
     peer.onAdmin = ({ index }, _, batch) => this.applyAdmin(index, batch);
     // Like lab2c, the installation deletes the old log. The ready's entries can have the same indexes.
     peer.onInstall = ({ metadata }, batch) => {
-      for (let index = peer.applyState.truncatedIndex + 1; index <= peer.raftState.lastIndex; index++)
-        batch.push(deleteEntry(peer.regionId, index));
+      for (let old = peer.applyState.truncatedIndex + 1; old <= peer.raftState.lastIndex; old++)
+        batch.push(deleteEntry(peer.regionId, old));
       batch.push(this.effectOf('snapshot', metadata!.index));
     };
     peer.raft.onAdvance = ({ committedEntries }) => {

@@ -39,13 +39,13 @@ function startsBeforeEnd(left: RegionInfo, { region: { endKey } }: RegionInfo): 
 export function recount(infos: readonly RegionInfo[]): Map<number, StoreCounters> {
   const sums = new Map<number, StoreCounters>();
   for (const info of infos)
-    for (const { id, storeId } of info.region.peers) {
+    for (const { storeId, id: peerId } of info.region.peers) {
       const sum = sums.get(storeId) ?? { ...NO_COUNTERS };
       sums.set(storeId, sum);
       sum.regionCount++;
       sum.regionSize += info.approximateSize;
       if (info.leader.storeId === storeId) sum.leaderCount++;
-      if (isPending(info, id)) sum.pendingCount++;
+      if (isPending(info, peerId)) sum.pendingCount++;
     }
   return sums;
 }

@@ -21,7 +21,7 @@ const JOBS_MAX = 33;
 export class SchemaPadding {
   /** Live nodes that own no job. */
   readonly nodes: readonly string[];
-  private readonly tables: readonly Table[];
+  private readonly otherTables: readonly Table[];
   private readonly indexes: readonly Index[];
   private readonly jobs: readonly SchemaJob[];
   private readonly padded = new WeakMap<Schema, Schema>();
@@ -35,7 +35,7 @@ export class SchemaPadding {
       frozen(Array.from({ length: padding(context, name, Math.min(max, largest)) }, (_, i) => itemOf(FIRST_ID + i)));
     const table = numbersTable(1);
     this.nodes = listOf('other nodes', MANY, (id) => `other ${id}`);
-    this.tables = listOf('other tables', MANY, (id) => ({ ...table, id, name: `other_${id}` }));
+    this.otherTables = listOf('other tables', MANY, (id) => ({ ...table, id, name: `other_${id}` }));
     this.indexes = listOf('other indexes', INDEXES_MAX, (id) => ({
       ...valueIndex('public', { id }),
       name: `other_${id}`,
@@ -44,7 +44,7 @@ export class SchemaPadding {
   }
 
   get isEmpty(): boolean {
-    return this.tables.length === 0;
+    return this.otherTables.length === 0;
   }
 
   add(schema: Schema): Schema {
@@ -55,7 +55,7 @@ export class SchemaPadding {
         indexes: Object.freeze([...this.indexes, ...table.indexes]),
         nextIndexId: table.nextIndexId + ID_ROOM,
       }));
-      const tables = Object.freeze([...this.tables, ...frozen(own)]);
+      const tables = Object.freeze([...this.otherTables, ...frozen(own)]);
       const jobs = Object.freeze([...this.jobs, ...schema.jobs]);
       this.padded.set(schema, frozen({ ...schema, tables, jobs, nextTableId: schema.nextTableId + ID_ROOM }));
     }
@@ -67,7 +67,7 @@ export class SchemaPadding {
     if (this.isEmpty) return edit(schema);
     const edited = edit(this.add(schema));
     if (edited === this.add(schema)) return schema;
-    const tables = without('tables', this.tables, edited.tables, ({ id }) => id).map((table) => ({
+    const tables = without('tables', this.otherTables, edited.tables, ({ id }) => id).map((table) => ({
       ...table,
       indexes: without('indexes', this.indexes, table.indexes, ({ id }) => id),
       nextIndexId: table.nextIndexId - ID_ROOM,

@@ -60,7 +60,7 @@ export class RegionPadding {
       if (operation.cf !== 'write' || operation.type !== 'put') continue;
       const { kind, startTimestamp: start, origin } = decodeWrite(operation.value);
       const commit = decodeVersionKey(operation.key).timestamp;
-      if ((kind !== WriteKind.Put && kind !== WriteKind.Delete) || this.commits.has(commit)) continue;
+      if (![WriteKind.Put, WriteKind.Delete].includes(kind) || this.commits.has(commit)) continue;
       this.commits.set(commit, origin);
       const values = kind === WriteKind.Put ? this.keys.map((key) => storedValue(key, VALUE, start)) : [];
       return [...values, ...this.keys.map((key) => committed(key, kind, start, commit, origin))];
