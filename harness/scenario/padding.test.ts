@@ -115,7 +115,7 @@ test('settings that do not matter are reset, even if the sizes have used up the 
   expect(variation.settings).toEqual({ padding: PADDING_MAX });
 });
 
-test('large inputs that do not matter are removed, even if the search for the threshold uses up the budget', async () => {
+test('large inputs that do not matter are removed, even if the search for a threshold uses up the budget', async () => {
   const scenario: Scenario = {
     ...failsAbove(0),
     run(context) {

@@ -70,7 +70,7 @@ export const concurrentRequestsInCrashes = gradedTest('lab1', 'concurrent-reques
  * Each client uses one column family, and each column family is a map of its own.
  */
 async function runClients(context: ScenarioContext): Promise<void> {
-  const store = paddedStore(context);
+  const store = paddedStore(context, { usesAllRequests: true });
   await store.start();
   context.injectFaults([store], { untilMs: FAULTS_UNTIL_MS });
   const histories = new Map<string, MapHistory>();

@@ -47,7 +47,9 @@ export const likeAnOrderedMap = gradedTest('lab1', 'like-an-ordered-map', {
   references: '',
   docsAnchor: 'requests',
   async run(context) {
-    const store = context.setting(CLUSTER_INPUTS) ? restrictedStore(context) : paddedStore(context);
+    const store = context.setting(CLUSTER_INPUTS)
+      ? restrictedStore(context)
+      : paddedStore(context, { usesAllRequests: true });
     await store.start();
     const client = new AnsweredClient(context, store, 'ordered map');
     const maps = FAMILIES.map(() => new OrderedMapModel());

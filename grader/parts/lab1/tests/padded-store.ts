@@ -20,11 +20,15 @@ import type { Engine, WriteBatch, WriteOperation } from '#kit/engine';
 import { MemEngine } from '#kit/engines/mem-engine';
 import type { Storage } from '#kit/storage';
 
-/** Creates a store that runs lab1, without starting it. */
-export function paddedStore(context: ScenarioContext): RawStore {
+/**
+ * Creates a store that runs lab1, without starting it.
+ * @param usesAllRequests whether the earlier requests go through the raw API. Otherwise they use only the storage, so
+ *   that a bug in one request costs no test of another
+ */
+export function paddedStore(context: ScenarioContext, { usesAllRequests = false } = {}): RawStore {
   let isRestart = false;
   return context.store(async ({ engine }, code) => {
-    const node = paddedNode(context, code, engine, isRestart);
+    const node = paddedNode(context, code, engine, isRestart, usesAllRequests);
     isRestart = true;
     await node.start();
     return node;
@@ -50,6 +54,7 @@ export function paddedNode(
   code: ModuleScope,
   engine: Engine,
   isRestart: boolean,
+  usesAllRequests = false,
 ): RawService {
   const count = isRestart ? 0 : padding(context, 'other operations in a batch', MANY);
   if (count === 0) return rawService(makeRawNode(code, engine));
@@ -68,7 +73,7 @@ export function paddedNode(
     const scratch = new MemEngine();
     await scratch.open();
     current = scratch;
-    await serveEarlierRequests(node, padding(context, 'earlier requests of each kind', MANY));
+    await serveEarlierRequests(node, padding(context, 'earlier requests of each kind', MANY), usesAllRequests);
     current = engine;
     context.simulation.reportProgress();
   };
@@ -110,22 +115,23 @@ function otherOperations(count: number): WriteBatch {
   return [large, ...Array.from({ length: count }, (_, i) => deleteOf(otherPut(i)))];
 }
 
-/** The test may belong to an earlier task than a kind of request. So the first error only ends that kind. */
-async function serveEarlierRequests(node: RawNode, count: number): Promise<void> {
+/** The test may belong to an earlier task than a kind of call. So the first error only ends that kind. */
+async function serveEarlierRequests(node: RawNode, count: number, usesAllRequests: boolean): Promise<void> {
   const puts = Array.from({ length: count }, (_, i) => otherPut(i));
-  const forEach = async (request: (put: (typeof puts)[number]) => unknown): Promise<boolean> => {
+  const forEach = async (request: (put: (typeof puts)[number]) => unknown): Promise<void> => {
     try {
       for (const put of puts) await request(put);
-      return true;
     } catch {
-      return false;
+      // The cases themselves report such an error.
     }
   };
-  const hasPut = await forEach(({ cf, key, value }) => node.rawPut({ cf, key, value }));
-  if (!hasPut) await forEach((put) => node.storage.write([put]));
-  await forEach(({ cf, key }) => node.rawGet({ cf, key }));
-  await forEach(({ cf, key }) => node.rawScan({ cf, startKey: key, limit: 1 }));
+  if (usesAllRequests) await forEach(({ cf, key, value }) => node.rawPut({ cf, key, value }));
+  else await forEach((put) => node.storage.write([put]));
   await forEach(() => node.storage.reader());
-  await forEach(({ cf, key }) => node.rawDelete({ cf, key }));
+  if (usesAllRequests) {
+    await forEach(({ cf, key }) => node.rawGet({ cf, key }));
+    await forEach(({ cf, key }) => node.rawScan({ cf, startKey: key, limit: 1 }));
+    await forEach(({ cf, key }) => node.rawDelete({ cf, key }));
+  }
   await node.storage.write(puts.map(deleteOf));
 }

@@ -22,14 +22,14 @@ export async function inputsOfFollower(context: ScenarioContext, draws: Draws): 
   const members = draws.some(NODE_IDS, draws.between(2, 5));
   const config = { id: members[0]!, members, changesMembers: true, electionTicks: 4, heartbeatTicks: 1 };
   const node = await NodeAmongFakes.of(context, config, drawStorage(context, draws, members));
-  const follower = new DrawnFollower(node, draws, members[1]!);
+  const follower = new ModelledFollower(node, draws, members[1]!);
   for (const _ of draws.steps('inputs of follower', STEPS)) {
     follower[draws.weighted(WEIGHTS)]();
     follower.compare();
   }
 }
 
-class DrawnFollower {
+class ModelledFollower {
   /** The first members, and those after each change in the log. */
   private readonly configurations: { readonly index: number; readonly members: readonly number[] }[];
   private leaderTerm = 0;

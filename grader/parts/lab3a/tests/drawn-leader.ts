@@ -32,13 +32,13 @@ export async function inputsOfLeader(context: ScenarioContext, draws: Draws): Pr
   storage.append(entries);
   const ticks = { electionTicks: ELECTION_TICKS, heartbeatTicks: 1 };
   const config = { ...ticks, id: members[0]!, members, changesMembers: true, checkQuorum: true };
-  const leader = new DrawnLeader(await NodeAmongFakes.of(context, config, storage), draws, { index, change });
+  const leader = new ModelledLeader(await NodeAmongFakes.of(context, config, storage), draws, { index, change });
   // With a slow host, a backlog lasts for many inputs.
   const weights = draws.oneOf([WEIGHTS, { ...WEIGHTS, apply: 1 }]);
   for (const _ of draws.steps('inputs of leader', STEPS)) if (leader.leads()) await leader[draws.weighted(weights)]();
 }
 
-class DrawnLeader {
+class ModelledLeader {
   /** The index of the first entry of the leader's term. */
   private readonly firstIndex: number;
   /** The highest index that each follower has acknowledged. */

@@ -6,7 +6,7 @@ import type { FakeRegionPeer } from './fake-region-peer';
 import { NO_BACKLOG } from './fake-region-raft';
 
 /** The proposals of a backlog take long to create, so the peers of a store share them. */
-export class WaitingReads {
+export class BacklogReads {
   readonly waiting = new FakeCallback('A read that waits for its commit');
   private readonly known = new Map<string, readonly Proposal[]>();
 
@@ -25,14 +25,14 @@ export class WaitingReads {
  * The many reads that a busy leader has proposed, and whose clients wait. They exist only during a call of the
  * solution, so a case sees just its own entries and proposals.
  */
-export class Backlog {
+export class ProposalBacklog {
   private isApplied = false;
 
   /** The peer's log must be empty. It then begins after the backlog. */
   constructor(
     private readonly peer: FakeRegionPeer,
     private readonly count: number,
-    private readonly reads: WaitingReads,
+    private readonly reads: BacklogReads,
   ) {
     peer.startAfter(count);
   }

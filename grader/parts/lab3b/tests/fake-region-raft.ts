@@ -17,7 +17,7 @@ export class FakeRegionRaft extends FakeRaft implements RegionRaft {
   readonly transfers: number[] = [];
   /** Whether a snapshot has arrived since `ready`. It has set the members, so `applyConfChange` leaves them alone. */
   hasNewerSnapshot = false;
-  /** What the entries that a case does not see add to the indexes of the status: see `Backlog`. */
+  /** What the entries that a case does not see add to the indexes of the status: see `ProposalBacklog`. */
   backlog = NO_BACKLOG;
 
   override status(): RaftStatus {

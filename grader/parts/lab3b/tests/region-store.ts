@@ -26,7 +26,7 @@ import { AdminCmdType, type AdminRequest, type AdminResponse, type RaftCmdReques
 import { addsToBatch, commandFacts } from '#harness/trace/record-facts';
 
 import { expectAnswerOf, expectResponseTo } from './answer-fields';
-import { Backlog, WaitingReads } from './backlog';
+import { ProposalBacklog, BacklogReads } from './backlog';
 import { FakeRegionPeer } from './fake-region-peer';
 import { PaddedCommands } from './padded-commands';
 import { RegionValues } from './region-values';
@@ -67,8 +67,8 @@ export interface Applied {
 export class RegionStore {
   /** Fails the run if the last error of `checkEpoch` has changed. */
   private checkLastError = share({});
-  private readonly backlogs = new Map<FakeRegionPeer, Backlog>();
-  private readonly reads = new WaitingReads();
+  private readonly backlogs = new Map<FakeRegionPeer, ProposalBacklog>();
+  private readonly reads = new BacklogReads();
   private earlier: readonly WriteOperation[] | undefined;
   private readonly commands: PaddedCommands;
 
@@ -95,7 +95,7 @@ export class RegionStore {
   /** Creates a peer that leads term 1, and writes its records to this store's disk. */
   async peer(region: Region, storeId = 1): Promise<FakeRegionPeer> {
     const peer = this.host(new FakeRegionPeer(region, storeId));
-    this.backlogs.set(peer, new Backlog(peer, this.padding('waiting proposals'), this.reads));
+    this.backlogs.set(peer, new ProposalBacklog(peer, this.padding('waiting proposals'), this.reads));
     await this.scripted.engine.write([putRegion(region), putApplyState(region.id, peer.applyState)], { sync: true });
     return peer;
   }
@@ -190,8 +190,8 @@ export class RegionStore {
     return code.load('#labs/lab3b/transfer-leader').transferLeader;
   }
 
-  private backlogOf(peer: FakeRegionPeer): Backlog {
-    return this.backlogs.get(peer) ?? new Backlog(peer, 0, this.reads);
+  private backlogOf(peer: FakeRegionPeer): ProposalBacklog {
+    return this.backlogs.get(peer) ?? new ProposalBacklog(peer, 0, this.reads);
   }
 
   private propose(peer: FakeRegionPeer, command: RaftCmdRequest, name: Proposer, callback: FakeCallback): FakeCallback {
