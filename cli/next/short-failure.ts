@@ -47,7 +47,7 @@ export function shortFailure(failing: Failing, style: FailureStyle): readonly Bl
   const { colors, columns } = style;
   const test = visibleTexts(failing.test);
   const view = failureView(failureFacts(test, failing.explanation, style));
-  const { clause, line, suspect, candidates } = view;
+  const { clause, line, suspect } = view;
   const comparison = clause === undefined ? view.symptom.comparison : clause.comparison;
   return [
     wholeBlock(RANK.verdict, verdictLines(failing, style)),
@@ -57,7 +57,7 @@ export function shortFailure(failing: Failing, style: FailureStyle): readonly Bl
     claimBlock(view, style),
     wholeBlock(RANK.details, givenLines(view, columns)),
     valuesBlock(comparison ?? [], style),
-    markBlock(pointerLines({ line }, style), pointerLines({ suspect, candidates }, style)),
+    markBlock(pointerLines({ line }, style), pointerLines({ suspect }, style)),
     wholeBlock(RANK.otherFunctions, otherFunctions(failing, style)),
     ...findingBlocks(failing, style),
     printedBlock(test, style),

@@ -1,6 +1,5 @@
-import type { Property } from '#harness/verdict/property';
+import { COURSE_PARTS, PARTS, type Part } from '#kit/parts';
 
-import type { FunctionGroups } from './part-exports';
 import { loadPartModule } from './part-modules';
 
 /** The `Contracts` of a file of the solution, such as `split.ts`, if it has any. */
@@ -8,14 +7,16 @@ export function contractsOf(folder: string, file: string): object | undefined {
   return loadPartModule(folder, 'contracts/index.ts')?.contracts?.[file];
 }
 
+/** The parts whose lessons fix the functions. In the others, students choose the design. */
+export const PARTS_WITH_CONTRACTS: readonly Part[] = PARTS.filter(({ entryPoints }) => entryPoints === undefined);
+
 /**
- * The functions of the solution that a violation in a scripted test is about, in a part without contracts. Empty if
- * the violation says nothing about the function.
+ * The folders whose contracts hold in the tests of a part. An optional lab changes the rules of earlier labs, so only
+ * its own contracts hold.
  */
-export function checkedFunctions(
-  test: { readonly id: string; readonly part: string },
-  property: string,
-): FunctionGroups {
-  const { byTest, byProperty, otherwise } = loadPartModule(test.part, 'contracts/index.ts')?.checkedFunctions ?? {};
-  return byTest?.[test.id] ?? byProperty?.[property as Property] ?? otherwise ?? [];
+export function checkedFolders(partName: string): readonly string[] {
+  const part = PARTS_WITH_CONTRACTS.find(({ name }) => name === partName);
+  if (part === undefined) return [];
+  const checked = part.optional === true ? PARTS.filter(({ lab }) => lab === part.lab) : COURSE_PARTS;
+  return checked.map(({ folder }) => folder);
 }

@@ -48,24 +48,4 @@ export type StoredVariation = Readonly<Record<string, unknown>>;
 interface ContractsFile {
   /** The `Contracts` of each file of the solution, by the name of the file. */
   readonly contracts?: Readonly<Record<string, object>>;
-  /** A part without contracts names the functions that its scripted tests check. */
-  readonly checkedFunctions?: CheckedFunctions;
 }
-
-/** The first of these fields that has an entry for a violation decides. */
-export interface CheckedFunctions {
-  readonly byTest?: Readonly<Record<string, FunctionGroups>>;
-  readonly byProperty?: Readonly<Partial<Record<Property, FunctionGroups>>>;
-  /** For a part whose tests run few functions: one group with all that the given code calls. */
-  readonly otherwise?: FunctionGroups;
-}
-
-/**
- * Functions whose work a check sees only together, such as an encoder and its decoder. If only one of them has run, it
- * is marked. So a group must include each function that can make the check fail and still pass the earlier tests,
- * unless a function of the group calls it.
- */
-export type FunctionGroup = readonly string[];
-
-/** Of several groups, a check is about the one whose first function has run last. */
-export type FunctionGroups = readonly FunctionGroup[];

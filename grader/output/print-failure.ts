@@ -12,7 +12,6 @@ import {
   type FailureView,
   failureView,
   hasLongFinding,
-  namesFunctions,
   readReplay,
 } from '#harness/report/failure-view';
 import { STEPS_MAX } from '#harness/report/story/story';
@@ -80,7 +79,7 @@ export function printFailure(
 
   const printDense = (view: FailureView): string[] => printSpaced(view).filter((line) => line !== '');
   const whole = failureView(facts);
-  const dropsSteps = whole.clause === undefined && (hasLongFinding(whole) || namesFunctions(whole));
+  const dropsSteps = whole.clause === undefined && hasLongFinding(whole);
   const fit = dropsSteps ? fittedStrictly : fitted;
   const dense = fit(facts, room, printDense);
   if (dense.length <= room) return dense;

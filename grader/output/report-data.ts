@@ -128,15 +128,14 @@ function loadsInPage(test: GradedTest): boolean {
 }
 
 /**
- * The broken clause, the facts, the checked functions and the guess, each with its lines of the source.
+ * The broken clause, the facts and the guess, each with its lines of the source.
  * @param facts the lines that the failure itself names
  */
 function allClues({ explanation, guess }: TestRun, facts: readonly Clue[], folder: string): readonly Clue[] {
   const [clause, effect] = explanation!.checked.clues.map((clue) => withExcerpt(clue, folder));
-  const { functions = [] } = explanation!.checked;
   return [
     ...(clause?.kind === 'clause' ? [{ ...clause, ...(effect?.kind === 'fact' && { effect }) }] : []),
-    ...[...facts, ...functions, ...(guess === undefined ? [] : [guess])].map((clue) => withExcerpt(clue, folder)),
+    ...[...facts, ...(guess === undefined ? [] : [guess])].map((clue) => withExcerpt(clue, folder)),
   ];
 }
 

@@ -108,22 +108,6 @@ test('a guess that knows only the function marks no line, and is left out beside
   expect(marks(CLAUSE, { ...ofLine, place: place('scan') })).toEqual([undefined, undefined]);
 });
 
-test('the function of a failed check is marked only if it is the only one, and its values are shown', () => {
-  const [read, write] = ['read', 'write'].map((name): LineClue => ({
-    kind: 'fact',
-    claim: 'It is rejected.',
-    place: place(name),
-    isOfFunction: true,
-  })) as [LineClue, LineClue];
-  const facts = { story: { ...story({}), comparison: CLAUSE.comparison } };
-  const one = view({ ...facts, clues: [read] });
-  expect([one.line, one.candidates, one.symptom.comparison]).toEqual([read, undefined, CLAUSE.comparison]);
-  const both = view({ ...facts, clues: [read, write] });
-  expect([both.underlined, both.candidates]).toEqual([undefined, [read.place, write.place]]);
-  const earlier = { testId: 'lab1/put', command: 'grade' };
-  expect(view({ ...facts, earlier, clues: [read, write] }).candidates).toBeUndefined();
-});
-
 test('a long value is shown around the place at which it differs', () => {
   const [expected, yours] = ['1', '2'].map((digit) => `${'a'.repeat(200)}${digit}${'b'.repeat(200)}`);
   const { clause } = view({ clues: [{ ...CLAUSE, comparison: [{ label: '', expected: expected!, yours: yours! }] }] });

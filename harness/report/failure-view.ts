@@ -13,7 +13,6 @@ export type { Action, Evidence, FailureFacts };
 export type { Pointer } from './view/evidence';
 export { readReplay } from './view/facts';
 export { isEndless } from './view/heading';
-export { namesFunctions } from './view/mark';
 export { type Symptom, hasLongFinding } from './view/symptom';
 
 /** What a failure shows: a heading, the evidence, and what to do next. */

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { PARTS_WITH_CONTRACTS } from '#grader/catalogue/contracts';
 import { EDITION } from '#grader/catalogue/course';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testsOf } from '#grader/catalogue/suites';
@@ -10,10 +11,10 @@ import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import { newLoader } from '#grader/worker/run-task';
 import type { PartFolders } from '#grader/worker/task';
 import { runScenario } from '#harness/scenario/run-scenario';
-import { COURSE_PARTS } from '#kit/parts';
+import { PART_FOLDERS } from '#kit/parts';
 
 export function foldersIn(solution: string): PartFolders {
-  const folders = COURSE_PARTS.map(({ folder }) => [folder, join(solution, folder)] as const);
+  const folders = PART_FOLDERS.map((folder) => [folder, join(solution, folder)] as const);
   return Object.fromEntries(folders.filter(([, path]) => existsSync(path)));
 }
 
@@ -32,7 +33,7 @@ export async function alarmsOf(all: PartFolders, options: AlarmOptions): Promise
   const { methods, comparesHashes = false, isQuick = false } = options;
   const maxEvents = isQuick ? 200 : Infinity;
   const alarms: string[] = [];
-  for (const part of COURSE_PARTS.filter(({ folder }) => folder in all)) {
+  for (const part of PARTS_WITH_CONTRACTS.filter(({ folder }) => folder in all)) {
     if (options.part !== undefined && part.name !== options.part) continue;
     const folders = foldersUpTo(part.name, all, EDITION);
     const [checked, code] = [

@@ -1,15 +1,14 @@
 /**
- * Goal: contracts cover every stub of labs 1 to 4, and never fire for correct code. Method: run the scripted tests of
+ * Goal: contracts cover every stub of labs 1 to 6, and never fire for correct code. Method: run the scripted tests of
  * other correct solutions with them. `contracts.nightly.test.ts` adds the simulations, and `zoo --explanations`
  * measures how many bugs the contracts name.
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
-import { contractsOf } from '#grader/catalogue/contracts';
+import { PARTS_WITH_CONTRACTS, contractsOf } from '#grader/catalogue/contracts';
 import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { PROJECT_ROOT } from '#grader/root';
-import { COURSE_PARTS } from '#kit/parts';
 import { generateMutants } from '#tools/mutation-testing/generated/generate';
 import { readHarmless } from '#tools/mutation-testing/generated/harmless';
 
@@ -19,7 +18,7 @@ import { variedSolutions, withVariations } from './variations';
 jest.setTimeout(900_000);
 
 test('each function that students must write has a contract', () => {
-  const files = [...new Set(COURSE_PARTS.map(({ folder }) => folder))].flatMap((folder) =>
+  const files = [...new Set(PARTS_WITH_CONTRACTS.map(({ folder }) => folder))].flatMap((folder) =>
     readdirSync(join(PROJECT_ROOT, 'labs', folder)).map((name) => `${folder}/${name}`),
   );
   const missing = files.flatMap((file) => {
@@ -40,14 +39,16 @@ test('no contract fires for the second solution, or changes its runs', async () 
 });
 
 test('no contract fires for a solution with a variation of each part', async () => {
-  const alarms = withVariations(variedSolutions()[0]!, (folders) => alarmsOf(folders, { methods: ['scripted'] }));
+  const alarms = withVariations(variedSolutions(PARTS_WITH_CONTRACTS)[0]!, (folders) =>
+    alarmsOf(folders, { methods: ['scripted'] }),
+  );
   expect(await alarms).toEqual([]);
 });
 
 test('no contract fires for a mutant that is listed as harmless', async () => {
-  const mutants = generateMutants(COURSE_PARTS);
+  const mutants = generateMutants(PARTS_WITH_CONTRACTS);
   const alarms: string[] = [];
-  for (const { name, folder } of COURSE_PARTS) {
+  for (const { name, folder } of PARTS_WITH_CONTRACTS) {
     for (const { id } of readHarmless([{ name, folder }])) {
       const { edits } = mutants.find((mutant) => mutant.id === id)!;
       const [first] = await withVariations([{ id, folder, edits }], (folders) =>

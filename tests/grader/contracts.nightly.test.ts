@@ -1,7 +1,8 @@
 /**
- * Goal: no contract fires for correct code. Method: run the tests of labs 1 to 4 on every correct solution that we
+ * Goal: no contract fires for correct code. Method: run the tests of labs 1 to 6 on every correct solution that we
  * have.
  */
+import { PARTS_WITH_CONTRACTS } from '#grader/catalogue/contracts';
 import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { PROGRAMS } from '#tools/release/releases';
 
@@ -25,7 +26,7 @@ test('no contract fires for the reference of the latest release', async () => {
   expect(await alarmsOf(foldersIn(RELEASED_SOLUTION), { methods })).toEqual([]);
 });
 
-for (const variations of variedSolutions()) {
+for (const variations of variedSolutions(PARTS_WITH_CONTRACTS)) {
   test(`no contract fires for ${variations.map(({ id }) => id).join(', ')}`, async () => {
     expect(await withVariations(variations, (folders) => alarmsOf(folders, { methods }))).toEqual([]);
   });

@@ -65,11 +65,11 @@ export function combinations(): readonly (readonly Variation[])[] {
   return Array.from({ length: count }, (_, i) => byFolder.map((ofFolder) => ofFolder[i % ofFolder.length]!));
 }
 
-/** A few solutions that together have each variation of labs 1 to 4. The variations of one edit different files. */
-export function variedSolutions(): readonly (readonly Variation[])[] {
+/** A few solutions that together have each variation of these parts. The variations of one edit different files. */
+export function variedSolutions(parts = COURSE_PARTS): readonly (readonly Variation[])[] {
   const solutions: Variation[][] = [];
   for (const variation of VARIATIONS) {
-    if (!COURSE_PARTS.some(({ folder }) => folder === variation.folder)) continue;
+    if (!parts.some(({ folder }) => folder === variation.folder)) continue;
     const paths = editedPaths(variation.edits!);
     const editsSameFile = ({ edits }: Variation): boolean => edits!.some(({ path }) => paths.includes(path));
     const fitting = solutions.find((solution) => !solution.some(editsSameFile));

@@ -36,7 +36,7 @@ import { killMutants } from '#tools/mutation-testing/kill-mutants';
 import { printAll } from '#tools/mutation-testing/print-all';
 import { printShrinking, printUse, printZoo, printZooResult } from '#tools/mutation-testing/print-zoo';
 import { type Rename, rebaseZoo } from '#tools/mutation-testing/rebase-command';
-import { courseParts, selectMutants, selectSuites } from '#tools/mutation-testing/select-mutants';
+import { explainedParts, selectMutants, selectSuites } from '#tools/mutation-testing/select-mutants';
 import { parseShard, takeShard } from '#tools/mutation-testing/shard';
 
 interface ZooFlags extends GradingFlags {
@@ -238,11 +238,11 @@ async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode>
   return results.every((result) => result.caught) && agreesWithLabels(judged) ? EXIT.pass : EXIT.failed;
 }
 
-/** Measures the explanations of the mutants of labs 1 to 4. The exit codes are those of `zoo`. */
+/** Measures the explanations of the mutants. The exit codes are those of `zoo`. */
 async function explain(parts: readonly string[], flags: ZooFlags): Promise<ExitCode> {
   const { bug, half, sample, patches, solution = 'reference' } = flags;
   checkWritable(flags);
-  const names = courseParts(parts, '--explanations measures');
+  const names = explainedParts(parts);
   const all: readonly (Mutant | PatchMutant)[] = patches === undefined ? findMutants() : readMutants(patches);
   const selected = selectMutants(names, bug, all);
   const inHalf = selected.filter((mutant) => half === undefined || halfWith(mutant) === half);

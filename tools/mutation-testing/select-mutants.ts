@@ -1,3 +1,4 @@
+import { checkedFolders } from '#grader/catalogue/contracts';
 import { EDITION } from '#grader/catalogue/course';
 import { type CoursePart, SUITES } from '#grader/catalogue/course-part';
 import type { Mutant } from '#grader/mutants/mutants';
@@ -38,9 +39,13 @@ export function selectMutants<Item extends Pick<Mutant, 'id' | 'part' | 'name'>>
   );
 }
 
-/** @throws UsageError if one of the parts is not in labs 1 to 4. The message begins with `action`. */
-export function courseParts(parts: readonly string[], action: string): readonly string[] {
-  const other = parts.find((part) => selectSuites([part]).some((suite) => suite.optional === true));
-  if (other !== undefined) throw new UsageError(`${action} only labs 1 to 4, not ${other}.`);
-  return parts.length > 0 ? parts : COURSE_PARTS.map(({ name }) => name);
+/**
+ * The parts whose explanations `zoo --explanations` measures. Default: labs 1 to 4.
+ * @throws UsageError if one of the parts has no contracts
+ */
+export function explainedParts(names: readonly string[]): readonly string[] {
+  const other = names.find((name) => selectSuites([name]).every((suite) => checkedFolders(suite.name).length === 0));
+  if (other !== undefined) throw new UsageError(`--explanations measures only parts with contracts, not ${other}.`);
+  const suites = names.length > 0 ? selectSuites(names) : COURSE_PARTS;
+  return suites.map(({ name }) => name).filter((name) => checkedFolders(name).length > 0);
 }

@@ -1,6 +1,6 @@
 import { basename, sep } from 'node:path';
 
-import { checkedFunctions, contractsOf } from '#grader/catalogue/contracts';
+import { checkedFolders, contractsOf } from '#grader/catalogue/contracts';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { CheckedCalls, PartFolders } from '#grader/worker/task';
 import { type Place, clauseText } from '#harness/report/story/clue';
@@ -13,13 +13,10 @@ import { type CompileOptions, type CompiledModule, compileModule, wrapModule } f
 import { toJavaScript } from '#harness/workers/loader/javascript';
 import { namedFunctions } from '#harness/workers/loader/named-functions';
 import { showPath } from '#harness/workers/loader/show-path';
-import { COURSE_PARTS } from '#kit/parts';
 
-import { CalledFunctions } from './called-functions';
 import { OTHER_FUNCTIONS } from './contract';
 import { HOOKS, type Hooks, type InstrumentOptions, instrument } from './instrument';
 import { type AnyContract, type EndsAt, Monitor } from './monitor';
-import { rejectedFunctions } from './rejected-functions';
 import type { SolutionCall } from './solution-calls';
 
 export interface CheckedRun extends CheckedCalls {
@@ -42,11 +39,9 @@ type Wrap = (name: string, contract: unknown, original: unknown, written?: unkno
 export class CheckedSolution {
   private monitor = new Monitor();
   private readonly code: CodeSource;
-  private hasContracts = true;
+  /** The folders whose contracts hold in the current run. */
+  private checkedFolders: readonly string[] = [];
   private used = new Set<string>();
-  private readonly called = new CalledFunctions();
-  /** The folder whose calls are recorded: that of a scripted test without contracts. */
-  private recordedFolder: string | undefined;
   /** The number of modules that are being loaded. Loading a module does not count as using it. */
   private loading = 0;
   /** The watcher of the actor that has last loaded a module. Each actor has its own copy of a function. */
@@ -86,17 +81,11 @@ export class CheckedSolution {
     },
   ): Promise<CheckedRun> {
     const monitor = (this.monitor = new Monitor(options.endsAt ?? (() => test.method !== 'scripted'), test.overlooked));
-    // The optional labs change the rules of earlier parts.
-    this.hasContracts = COURSE_PARTS.some(({ name }) => name === test.part);
-    this.recordedFolder = !this.hasContracts && test.method === 'scripted' ? test.part : undefined;
+    this.checkedFolders = checkedFolders(test.part);
     const used = (this.used = new Set());
     let eventsLeft = options.maxEvents ?? Infinity;
     const afterEvent = (): boolean => monitor.isDone || --eventsLeft <= 0;
-    const {
-      traceHash,
-      trace: events,
-      failure,
-    } = await runScenario(test, {
+    const { traceHash, trace: events } = await runScenario(test, {
       keepEvents: false,
       ...options,
       code: this.code,
@@ -107,9 +96,7 @@ export class CheckedSolution {
     const isMarked = (claim: string): boolean => clauseText({ claim }) === clauseText(clues[0]!);
     const note = events.findLast(({ kind, data }) => kind === 'clause' && isMarked(data.what));
     const trace = events.filter((event) => event.kind !== 'clause' || event === note);
-    const groups = failure?.verdict === 'violation' ? checkedFunctions(test, failure.property) : [];
-    const functions = rejectedFunctions(groups, this.called.take());
-    return { clues, seen, functions, examNote, used: [...used], errors, brokenCall, traceHash, trace };
+    return { clues, seen, examNote, used: [...used], errors, brokenCall, traceHash, trace };
   }
 
   private compile(options: CompileOptions): CompiledModule {
@@ -127,7 +114,7 @@ export class CheckedSolution {
     const wrappers = new WeakSet<object>();
     const wrap: Wrap = (name, contract, original, written = original) => {
       if (
-        !this.hasContracts ||
+        !this.checkedFolders.includes(folder!) ||
         typeof original !== 'function' ||
         typeof contract !== 'function' ||
         wrappers.has(original)
@@ -145,17 +132,15 @@ export class CheckedSolution {
       wrappers.add(wrapper);
       return wrapper;
     };
-    const isRecorded = folder !== undefined && folder === this.recordedFolder;
-    const record = isRecorded ? this.called.recorder(code, placeAt) : undefined;
     const hooks: Hooks = Object.freeze({
       checked: (name, original) => wrap(name, contracts[name], original),
       member: (target, line, column) => {
         if (folder !== undefined && this.loading === 0 && !this.monitor.isDone) this.used.add(folder);
         return this.monitor.member(target, () => placeAt({ line, column }));
       },
-      started: record ?? ((offset) => this.monitor.started(file, offset)),
+      started: (offset) => this.monitor.started(file, offset),
     } satisfies Hooks);
-    const body = instrument(code, Object.keys(contracts), isRecorded ? { countsCalls: true } : this.options);
+    const body = instrument(code, Object.keys(contracts), this.options);
     const { run } = wrapModule({
       file,
       isAssumed,

@@ -1,9 +1,9 @@
 /** Repeats a failing seed with the contracts, to find the calls of the solution that break a clause. */
+import { checkedFolders } from '#grader/catalogue/contracts';
 import { urgently } from '#grader/run/budgets';
 import type { GradePool } from '#grader/run/make-pool';
 import type { TestRun } from '#grader/run/test-run';
 import type { CheckedCalls, ExplainTask } from '#grader/worker/task';
-import { COURSE_PARTS } from '#kit/parts';
 
 import { omit, optionalAsync } from './omissions';
 import { type PlannedRun, explainTask, isExplainable } from './planned-run';
@@ -36,6 +36,6 @@ function mayLackClauses({ test, explanation }: TestRun): boolean {
   // The contracts of a scripted test continue after a broken clause, and shrinking removes the calls that show the
   // other mistakes.
   const isScripted = test.kind === 'simulated' && test.method === 'scripted';
-  const hasContracts = COURSE_PARTS.some(({ name }) => name === test.part);
+  const hasContracts = checkedFolders(test.part).length > 0;
   return explanation.isShrunk === true && isScripted && hasContracts;
 }

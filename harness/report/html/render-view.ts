@@ -1,11 +1,5 @@
 import type { Evidence, Pointer } from '#harness/report/failure-view';
-import {
-  renderCandidates,
-  renderClue,
-  renderDifference,
-  renderPrinted,
-  renderSuspect,
-} from '#harness/report/story/html/render-clue';
+import { renderClue, renderDifference, renderPrinted, renderSuspect } from '#harness/report/story/html/render-clue';
 import { renderStory } from '#harness/report/story/html/render-story';
 
 /** The story of a failure, with its clause and its marked line. A page has room for all steps. */
@@ -20,11 +14,10 @@ export function renderView(view: Evidence): string {
   return renderStory(symptom.story, cards) + withheld.map(renderClosed).join('');
 }
 
-function renderPointer({ clause, line, suspect, candidates }: Pointer): string[] {
+function renderPointer({ clause, line, suspect }: Pointer): string[] {
   return [
     ...[clause, line].flatMap((clue) => (clue === undefined ? [] : renderClue(clue))),
     ...(suspect === undefined ? [] : [renderSuspect(suspect)]),
-    ...(candidates === undefined ? [] : [renderCandidates(candidates)]),
   ];
 }
 
@@ -33,8 +26,7 @@ function renderClosed(pointer: Pointer): string {
   return `<details class="story-withheld"><summary>Show ${describePointer(pointer)}</summary>${content}</details>`;
 }
 
-function describePointer({ clause, line, candidates }: Pointer): string {
+function describePointer({ clause, line }: Pointer): string {
   if (clause !== undefined) return 'which call went wrong';
-  if (line !== undefined) return 'the line';
-  return candidates === undefined ? 'a guess' : 'the functions';
+  return line === undefined ? 'a guess' : 'the line';
 }

@@ -34,10 +34,7 @@ export interface LineClue {
   readonly claim: string;
   /** The number of the story's step in which the line ran, from 1. */
   readonly step?: number | undefined;
-  /**
-   * Whether the clue knows only the function. The line of such a guess may well be correct, and is never marked. Such a
-   * fact has the first line of a function that the failed check is about.
-   */
+  /** Whether a guess knows only the function. Its line may well be correct, and is never marked. */
   readonly isOfFunction?: boolean;
   readonly place: Place;
   /** The line that called the function of `place`, if it belongs to the solution. */
@@ -60,9 +57,6 @@ export interface Excerpt {
   readonly firstLine: number;
   readonly lines: readonly string[];
 }
-
-/** Introduces the functions that a failed check is about, if none of them is known to be wrong. */
-export const CANDIDATES_LEAD = 'The check is about these functions, but another call can also be the cause:';
 
 /** The claim as plain text. Results identify a clause by it. */
 export function clauseText({ claim }: Pick<Clue, 'claim'>): string {

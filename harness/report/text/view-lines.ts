@@ -1,12 +1,5 @@
 import type { FailureView, Pointer, Symptom } from '#harness/report/failure-view';
-import {
-  CANDIDATES_LEAD,
-  type LineClue,
-  type Place,
-  type ShownClause,
-  clauseSentence,
-  dedent,
-} from '#harness/report/story/clue';
+import { type LineClue, type Place, type ShownClause, clauseSentence, dedent } from '#harness/report/story/clue';
 import { comparisonLines } from '#harness/report/text/comparison-table';
 import { NUMBER_WIDTH, numbered, storyTable } from '#harness/report/text/story-table';
 import { wrap, wrapCell, wrapText } from '#harness/report/text/wrap';
@@ -39,7 +32,7 @@ export function viewParagraphs(
 }
 
 export function pointerLines(
-  { clause, line, suspect, candidates }: Pointer,
+  { clause, line, suspect }: Pointer,
   { columns, colors = NO_COLORS }: Omit<ViewStyle, 'rest'>,
 ): string[] {
   const guess = suspect && `A guess, which can be wrong: look at ${suspect.function || 'the code'} in ${suspect.file}.`;
@@ -47,13 +40,7 @@ export function pointerLines(
     ...(clause === undefined ? [] : clauseLines(clause, line, { columns, colors })),
     ...(line === undefined ? [] : markLines(line, { columns, colors })),
     ...(guess === undefined ? [] : wrap(guess, columns).map(colors.cyan)),
-    ...(candidates === undefined ? [] : candidateLines(candidates, { columns, colors })),
   ];
-}
-
-function candidateLines(candidates: readonly Place[], { columns, colors }: Style): string[] {
-  const places = candidates.flatMap((place) => wrap(`  ${place.file}:${place.line}, ${place.function}`, columns));
-  return [...wrap(CANDIDATES_LEAD, columns), ...places.map(colors.cyan)];
 }
 
 type Style = Required<Omit<ViewStyle, 'rest'>>;

@@ -5,7 +5,7 @@ import type { Story } from '#harness/report/story/story';
 import type { Diagnosis } from '#harness/verdict/cause';
 
 import { type FailureFacts, brokenClause, isStub, isSymptomFirst } from './facts';
-import { type Mark, chooseMark, namesFunctions } from './mark';
+import { type Mark, chooseMark } from './mark';
 import { type Symptom, type ViewOptions, describeSymptom } from './symptom';
 
 /** The parts of a view that point to the mistake. */
@@ -56,24 +56,20 @@ function needsStory(clause: BrokenClause, { actors, steps }: Story, { isScripted
 }
 
 export function chooseEvidence(facts: FailureFacts, layout: Layout, options: ViewOptions): Evidence {
-  const { line, suspect, candidates } = chooseMark(facts);
+  const { line, suspect } = chooseMark(facts);
   // A line names its step only if there is a story, and no clause that names a step.
   const places = {
     line: layout.kind === 'story' ? line : line && withoutStep(line),
     suspect,
-    candidates,
     stack: facts.stack ?? [],
   };
   switch (layout.kind) {
     case 'symptom first':
-      return symptomFirst(facts, { line, suspect, candidates }, options);
+      return symptomFirst(facts, { line, suspect }, options);
     case 'message':
       return { ...places, symptom: describeSymptom(facts, options) };
-    case 'story': {
-      const symptom = describeSymptom(facts, { ...options, story: layout.story });
-      const comparison = namesFunctions(places) ? layout.story.comparison?.map(aroundDifference) : symptom.comparison;
-      return { ...places, symptom: { ...symptom, comparison } };
-    }
+    case 'story':
+      return { ...places, symptom: describeSymptom(facts, { ...options, story: layout.story }) };
     case 'call':
       return {
         ...places,
@@ -91,7 +87,7 @@ export function chooseEvidence(facts: FailureFacts, layout: Layout, options: Vie
 }
 
 /** Shows what the test has observed. The place of an exception belongs to that, because any tool would show it. */
-function symptomFirst(facts: FailureFacts, { line, suspect, candidates }: Mark, options: ViewOptions): Evidence {
+function symptomFirst(facts: FailureFacts, { line, suspect }: Mark, options: ViewOptions): Evidence {
   const clause = brokenClause(facts);
   const stack = facts.verdict === 'crash' ? (facts.stack ?? []) : [];
   const isThrown = line?.kind === 'fact' && line.place.file === stack[0]?.file && line.place.line === stack[0].line;
@@ -101,7 +97,6 @@ function symptomFirst(facts: FailureFacts, { line, suspect, candidates }: Mark, 
     stack,
     withheld: [
       ...(suspect === undefined ? [] : [{ suspect }]),
-      ...(candidates === undefined ? [] : [{ candidates }]),
       ...(clause === undefined ? [] : [{ clause: showClause(clause, { withStep: true, withInputs: true }) }]),
       ...(line === undefined || isThrown ? [] : [{ line }]),
     ],

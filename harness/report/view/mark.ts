@@ -8,22 +8,12 @@ export interface Mark {
   readonly line?: LineClue | undefined;
   /** A function that a guess points to, without a line. */
   readonly suspect?: Omit<Place, 'line'> | undefined;
-  /** The functions that the failed check is about, if there are several and no line is marked. */
-  readonly candidates?: readonly Place[] | undefined;
-}
-
-/** Whether the mark names functions that a failed check is about, and no single statement. */
-export function namesFunctions({ line, candidates }: Mark): boolean {
-  return line?.isOfFunction === true || candidates !== undefined;
 }
 
 export function chooseMark(facts: FailureFacts): Mark {
   if (isStub(facts)) return {};
   const { clues = [], earlier } = facts;
-  const known = clues.filter((clue): clue is LineClue => clue.kind === 'fact');
-  const functions = known.filter(({ isOfFunction }) => isOfFunction === true);
-  // Of several functions, all but one are probably correct.
-  const recorded = functions.length > 1 ? known.filter((clue) => !functions.includes(clue)) : known;
+  const recorded = clues.filter((clue): clue is LineClue => clue.kind === 'fact');
   const guess = clues.find((clue): clue is LineClue => clue.kind === 'guess');
   const guessedLine = guess?.isOfFunction === true ? undefined : guess;
   const clause = brokenClause(facts);
@@ -31,8 +21,6 @@ export function chooseMark(facts: FailureFacts): Mark {
 
   // If an earlier part fails, the lines that ran later are probably correct.
   const line = (earlier === undefined ? recorded[0] : undefined) ?? guessedLine;
-  if (earlier === undefined && line === undefined && functions.length > 1)
-    return { candidates: functions.map(({ place }) => place) };
   if (guess === undefined || (line !== undefined && isSameFunction(line, guess))) return { line };
   return { line, suspect: { file: guess.place.file, function: guess.place.function } };
 }

@@ -7,7 +7,7 @@ import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
 import { measureExplanations } from '../explanations/measure-explanations';
 import type { GradingFlags } from '../generated/generated-command';
 import { printAll } from '../print-all';
-import { courseParts, selectSuites } from '../select-mutants';
+import { explainedParts, selectSuites } from '../select-mutants';
 import { takeShard } from '../shard';
 import { drawDrafts } from './draw-drafts';
 import { type DraftResult, type JudgedFailure, explainDraft } from './explain-draft';
@@ -58,7 +58,7 @@ const MEASURES: readonly Measure[] = [
 /** @returns `failed` if all drafts together miss the goal of a measure */
 export async function measureDrafts(names: readonly string[], count: number, flags: GradingFlags): Promise<ExitCode> {
   checkWritable(flags);
-  const parts = selectSuites(courseParts(names, '--explanations measures'));
+  const parts = selectSuites(explainedParts(names));
   showProgress('Drawing the drafts');
   const drafts = takeShard(drawDrafts(parts, count, flags.sampleSeed ?? ''), flags.shard);
   const results = await printAll(flags, drafts.length, printDraft, (pool, folder) =>

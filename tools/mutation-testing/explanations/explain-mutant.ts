@@ -15,7 +15,7 @@ import type { PartFolders } from '#grader/worker/task';
 import { type FailureView, failureView } from '#harness/report/failure-view';
 import type { FailureReport } from '#harness/report/report-data';
 import type { Clue, Place, ShownClause } from '#harness/report/story/clue';
-import { COURSE_PARTS } from '#kit/parts';
+import { COURSE_PARTS, PARTS } from '#kit/parts';
 import { writeFiles } from '#server/system/files';
 
 import { PatchRefused, applyPatch } from '../git-patch';
@@ -81,7 +81,7 @@ export interface ExplainOptions {
   readonly known: KnownKills;
 }
 
-/** Grades a mutant from its part to the end of lab4, and judges the explanation of the first failure. */
+/** Grades a mutant from its part to the end of lab4, or in its optional part, and judges the first failure. */
 export async function explainMutant(mutant: Mutant | PatchMutant, options: ExplainOptions): Promise<Explanation> {
   const { pool, files, known } = options;
   const nothing = unexplained(mutant);
@@ -90,7 +90,8 @@ export async function explainMutant(mutant: Mutant | PatchMutant, options: Expla
   const functions = changedFunctions(files, mutated);
   const home = join(options.folder, 'mutants', mutant.id);
   const folders = writeSolution(home, mutated, options);
-  const parts = COURSE_PARTS.slice(COURSE_PARTS.findIndex(({ folder }) => folder === mutant.part));
+  const start = COURSE_PARTS.findIndex(({ folder }) => folder === mutant.part);
+  const parts = start >= 0 ? COURSE_PARTS.slice(start) : PARTS.filter(({ folder }) => folder === mutant.part);
   const { tests } = select({ parts: parts.map(({ name }) => name) }, EDITION);
   const first = await findFirstFailure(pool, folders, tests, known[mutant.id]?.test);
   if (first === undefined) return { ...nothing, mutatedFunctions: functions };
@@ -129,9 +130,7 @@ export function writeSolution(home: string, mutated: Files, { files, solution }:
   const partOf = (path: string): string => path.split('/')[0]!;
   const changed = new Set([...mutated].flatMap(([path, text]) => (text === files.get(path) ? [] : partOf(path))));
   writeFiles(home, mutated);
-  return Object.fromEntries(
-    COURSE_PARTS.map(({ folder }) => [folder, join(changed.has(folder) ? home : solution, folder)]),
-  );
+  return Object.fromEntries(PARTS.map(({ folder }) => [folder, join(changed.has(folder) ? home : solution, folder)]));
 }
 
 /** @param folder has the graded solution */

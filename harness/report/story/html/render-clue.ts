@@ -1,5 +1,4 @@
 import {
-  CANDIDATES_LEAD,
   type Excerpt,
   type LineClue,
   type Place,
@@ -41,13 +40,6 @@ export function renderSuspect({ file, function: name }: Omit<Place, 'line'>): st
   const what = name === '' ? 'the code' : `<code>${escapeMarkup(name)}</code>`;
   return `<figure ${classes('clue', 'guess')}><figcaption>${GUESS}</figcaption>\
 <div class="story-values"><p>Look at ${what} in ${escapeMarkup(file)}.</p></div></figure>`;
-}
-
-/** The functions that a failed check is about. */
-export function renderCandidates(candidates: readonly Place[]): string {
-  const places = candidates.map((place) => `<p>${renderPlace(place)}</p>`).join('');
-  return `<figure ${classes('clue', 'fact')}><figcaption><b>Your code</b></figcaption>\
-<div class="story-values"><p>${CANDIDATES_LEAD}</p>${places}</div></figure>`;
 }
 
 /** The lines of the solution around a clue, with its claim below the marked line. */
