@@ -76,11 +76,14 @@ test('printed lines stay, and share no line with the progress', () => {
   expect(screen()).toEqual(['lab1/delete: 7 events', 'lab1/binary-data: 7 events']);
 });
 
-test('a log says once that a test has failed, and leaves the names to the results', () => {
+test('a log names the first failing test as soon as one seed fails, and leaves the others to the results', () => {
   const { progress, screen } = start(true, false);
+  const named = ['lab1/delete has failed. The results follow when all tests have run.'];
+  progress.update(runs[0]!);
+  expect(screen()).toEqual(named);
   for (const run of runs) progress.finished(run);
   progress.stop();
-  expect(screen()).toEqual([expect.stringMatching(/^A test has failed\./)]);
+  expect(screen()).toEqual(named);
 });
 
 test.each([true, false])('a call of a stub is not reported as a failure (in a terminal: %s)', (isTTY) => {

@@ -16,8 +16,8 @@ import { SCREEN_LINES, printPreview } from './print-failure';
 import { canRedraw, styleFor } from './terminal';
 
 /**
- * Shows the progress of a grade. It leaves the name of no test on the screen: the test that fails first is often not
- * the most basic one, which the results explain.
+ * Shows the progress of a grade, and the first failure at once. A terminal erases that failure, because it is often
+ * not the most basic one, which the results explain.
  */
 export interface GradeProgress {
   update(run: TestRun): void;
@@ -37,7 +37,7 @@ export interface ProgressPlan extends Pick<Selection, 'course' | 'tests'> {
   /** The results of the tests that passed before and need not run again. */
   readonly remembered: readonly GatedResult[];
   /**
-   * Whether a terminal shows a test's failure as soon as any seed fails, although smaller seeds may still be running.
+   * Whether a test's failure is shown as soon as any seed fails, although smaller seeds may still be running.
    */
   readonly showsFailuresAtOnce: boolean;
   /** A debugged run has no status line, because it would stand still at each pause. Default: false. */
@@ -65,15 +65,19 @@ class PlainProgress implements GradeProgress {
     private readonly out: NodeJS.WriteStream,
   ) {}
 
-  update(): void {
-    // A log file has no status line to update.
+  update(run: TestRun): void {
+    if (this.plan.showsFailuresAtOnce) this.showFailure(run);
   }
 
   finished(run: TestRun): void {
+    this.showFailure(run);
+  }
+
+  private showFailure(run: TestRun): void {
     // The result of a single test follows at once.
     if (!hasMistake(run) || this.hasFailed || this.plan.tests.length === 1) return;
     this.hasFailed = true;
-    this.out.write('A test has failed. The results follow when all tests have run.\n');
+    this.out.write(`${visibleText(run.test.id)} has failed. The results follow when all tests have run.\n`);
   }
 
   shrinking(): void {

@@ -146,7 +146,7 @@ function isExplained(explained: unknown): boolean {
     Array.from(printed).every(isShortText) &&
     areCheckedCalls(explained.checked) &&
     isAnomaly(anomaly) &&
-    (clue === undefined || isLineClue(clue, 'fact'))
+    (clue === undefined || isLineClue(clue, 'fact') || isLineClue(clue, 'guess'))
   );
 }
 

@@ -4,7 +4,7 @@ import { DecidedEvents } from '#harness/simulation/decisions/decided-events';
 import type { Decision } from '#harness/simulation/decisions/decision';
 import type { Fault } from '#harness/simulation/faults/kinds';
 import type { PlayedTactic } from '#harness/simulation/faults/tactics/player';
-import type { CodeSource, ModuleScope } from '#harness/simulation/code-source';
+import type { CodeSource, ModuleScope, Moment } from '#harness/simulation/code-source';
 import { type RunVariation, ScenarioContext, type Timetable, type UnawaitedCall } from '#harness/scenario/context';
 import { type FailureOrigin, originOf } from '#harness/scenario/failure-origin';
 import type { InputValues } from '#harness/scenario/inputs';
@@ -59,6 +59,8 @@ export interface RunResult {
   readonly failure: Failure | undefined;
   /** Where the run has failed. See `RunOptions.locatesFailure`. */
   readonly origin?: FailureOrigin | undefined;
+  /** See `Simulation.isIdle`. */
+  readonly isIdle: boolean;
   readonly events: number;
   readonly virtualMs: number;
   /** 16 hexadecimal digits: the hash of all events. */
@@ -147,13 +149,13 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
   });
   options.onStart?.((error) => simulation.failWith(error));
   const settings = options.variation?.settings ?? drawSettings(scenario, options.seed);
-  const context = new ScenarioContext({
+  const context: ScenarioContext = new ScenarioContext({
     simulation,
     kinds: scenario.faults,
     furtherKinds: furtherKindsOf(scenario, options.seed),
     overlooked: scenario.overlooked,
     network: scenario.network ?? DEFAULT_NETWORK,
-    loadCode: (actor) => instanceOf(options, simulation, actor),
+    loadCode: (actor, isAlive) => instanceOf(options, context, actor, isAlive),
     hasPart: (folder) => options.code.hasPart?.(folder) ?? true,
     variation: { ...options.variation, settings },
     onlyPath: options.onlyPath,
@@ -170,6 +172,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     seed: options.seed,
     failure,
     origin: error && (options.locatesFailure ?? options.keepEvents) ? originOf(error, context.runningCase) : undefined,
+    isIdle: simulation.isIdle,
     events: simulation.events,
     virtualMs: simulation.now / MICROSECONDS_PER_MILLISECOND,
     traceHash: trace.digest(),
@@ -198,7 +201,13 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
   };
 }
 
-function instanceOf({ code }: RunOptions, simulation: Simulation, actor: string): ModuleScope {
+function instanceOf(
+  { code }: RunOptions,
+  context: ScenarioContext,
+  actor: string,
+  isAlive: () => boolean,
+): ModuleScope {
+  const { simulation } = context;
   // An exploration loads the code thousands of times between two events. The watchdog must not take that for a loop.
   simulation.reportProgress();
   const { changes } = simulation;
@@ -206,6 +215,7 @@ function instanceOf({ code }: RunOptions, simulation: Simulation, actor: string)
     replaceModule: changes && ((name, exports) => changes.replaceModule(actor, name, exports)),
     forbidden: (message) => simulation.fail(crash('forbidden call', message)),
     brokeClause: (what) => simulation.note(actor, 'clause', () => ({ what })),
+    moment: (): Moment => ({ atMs: simulation.now / MICROSECONDS_PER_MILLISECOND, part: context.lastPart, isAlive }),
     output: simulation.output.writer((line) => simulation.record(actor, 'output', { line })),
     wantsOutput: () => !simulation.output.isCut,
   });

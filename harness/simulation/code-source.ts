@@ -39,12 +39,24 @@ export interface ModuleScope {
   readonly within?: (<Result>(call: () => Result) => Result) | undefined;
 }
 
+/** A moment at which one instance of the code runs. */
+export interface Moment {
+  /** Virtual milliseconds since the start of the run. */
+  readonly atMs: number;
+  /** See `ScenarioContext.lastPart`. */
+  readonly part: number;
+  /** Returns false as soon as the instance's node has crashed. */
+  readonly isAlive: () => boolean;
+}
+
 /** Receives the console output of a solution's code, and reports of its forbidden calls. */
 export interface CodeWatcher {
   /** The code used something that would make a run irreproducible. `message` names the replacement. */
   forbidden(message: string): void;
   /** A function of the code has broken a clause of its contract. */
   brokeClause?(what: string): void;
+  /** The current moment of the run. Only a watcher that `runScenario` has created knows it. */
+  moment?(): Moment;
   /** The code wrote a line to its console. */
   output(line: string): void;
   /** If this returns false, the console neither formats the next line nor calls `output`. Default: true. */

@@ -45,6 +45,8 @@ export interface EventSchedule {
   schedule(at: number, run: () => void, subject?: EventSubject): ScheduledEvent;
   /** Removes and returns the next event that was not cancelled; `undefined` if there is none. */
   take(): ScheduledEvent | undefined;
+  /** All events that were not cancelled, in the order of their times. */
+  pending(): readonly ScheduledEvent[];
 }
 
 /**
@@ -69,7 +71,6 @@ export class EventQueue implements EventSchedule {
     }
   }
 
-  /** All events that were not cancelled, in the order in which they would happen. */
   pending(): readonly ScheduledEvent[] {
     return this.heap.filter(({ run }) => run !== undefined).sort((left, right) => (isBefore(left, right) ? -1 : 1));
   }

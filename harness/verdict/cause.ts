@@ -14,6 +14,7 @@ import type { PrintedFrame } from '#harness/trace/stack-frame';
  *   promise of the write;
  * - `endless loop`: a loop never waits, or was repeated until the run reached a limit. In the second case, it may be
  *   finite;
+ * - `endless wait`: the solution awaits a promise that nothing can settle;
  * - `endless run`: the run reached a limit, and neither a loop nor messages are known to be the reason;
  * - `course rule`: the code breaks a rule of this course that other systems do not have. `name` is a `CourseRule`.
  */
@@ -35,6 +36,7 @@ export type CauseKind =
   | 'open iterator'
   | 'endless loop'
   | 'endless messages'
+  | 'endless wait'
   | 'endless run'
   | 'course rule';
 
@@ -44,7 +46,7 @@ export interface Cause {
   readonly kind: CauseKind;
   /**
    * What the mistake is about: the name of a function, class or file, the code of an error, the wrong part of a
-   * response, the `file:line` of a loop or a syntax error, or what an endless run waits for.
+   * response, the `file:line` of a loop, a wait or a syntax error, or what an endless run waits for.
    */
   readonly name?: string;
   /** The folder of the part with the stub or the missing file, for example `lab1`. */

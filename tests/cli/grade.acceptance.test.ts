@@ -222,7 +222,7 @@ test('an interrupt stops the grade immediately, and keeps the finished tests', a
   // can happen in practice: both the terminal and npm pass on Ctrl-C (SIGINT), and a tool such as `timeout` sends
   // SIGTERM.
   child.stdout!.on('data', (chunk: Buffer) => {
-    if (chunk.toString().includes('A test has failed'))
+    if (chunk.toString().includes('has failed. The results follow'))
       for (const signal of ['SIGTERM', 'SIGINT', 'SIGINT'] as const) child.kill(signal);
   });
   const { status, stdout } = await end;

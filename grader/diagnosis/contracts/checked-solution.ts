@@ -2,8 +2,12 @@ import { basename, sep } from 'node:path';
 
 import { checkedFolders, contractsOf } from '#grader/catalogue/contracts';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
+import { findEndlessWait } from '#grader/diagnosis/waits/endless-wait';
+import { watchGivenWaits } from '#grader/diagnosis/waits/given-waits';
+import { WAIT_HOOKS } from '#grader/diagnosis/waits/instrument-waits';
+import { PendingWaits } from '#grader/diagnosis/waits/pending-waits';
 import type { CheckedCalls, PartFolders } from '#grader/worker/task';
-import { type Place, clauseText } from '#harness/report/story/clue';
+import { type LineClue, type Place, clauseText } from '#harness/report/story/clue';
 import { type RunOptions, runScenario } from '#harness/scenario/run-scenario';
 import type { CodeSource, CodeWatcher } from '#harness/simulation/code-source';
 import type { TraceEvent } from '#harness/trace/trace';
@@ -24,6 +28,8 @@ export interface CheckedRun extends CheckedCalls {
   readonly errors: readonly unknown[];
   /** See `Monitor.brokenCall`, and `InstrumentOptions.countsCalls`. */
   readonly brokenCall: SolutionCall | undefined;
+  /** See `findEndlessWait`. A run that has ended early has none. */
+  readonly wait: LineClue | undefined;
   /** Unless the run has ended early, it equals the hash of the run without contracts. */
   readonly traceHash: string;
   /** Empty unless events are kept. A note of the kind `clause` says where the marked clause broke. */
@@ -38,6 +44,7 @@ type Wrap = (name: string, contract: unknown, original: unknown, written?: unkno
 /** Runs tests on a solution whose calls are checked against the contracts. */
 export class CheckedSolution {
   private monitor = new Monitor();
+  private waits = new PendingWaits();
   private readonly code: CodeSource;
   /** The folders whose contracts hold in the current run. */
   private checkedFolders: readonly string[] = [];
@@ -78,31 +85,31 @@ export class CheckedSolution {
        * its first broken clause, because it may run for a long time before the harm shows.
        */
       readonly endsAt?: EndsAt | undefined;
+      /** Whether the run continues to its failure when the checks have ended. Default: false. */
+      readonly runsToEnd?: boolean;
     },
   ): Promise<CheckedRun> {
     const monitor = (this.monitor = new Monitor(options.endsAt ?? (() => test.method !== 'scripted'), test.overlooked));
     this.checkedFolders = checkedFolders(test.part);
     const used = (this.used = new Set());
+    const waits = (this.waits = new PendingWaits());
     let eventsLeft = options.maxEvents ?? Infinity;
-    const afterEvent = (): boolean => monitor.isDone || --eventsLeft <= 0;
-    const { traceHash, trace: events } = await runScenario(test, {
-      keepEvents: false,
-      ...options,
-      code: this.code,
-      afterEvent,
-    });
+    const afterEvent = (): boolean => (monitor.isDone && options.runsToEnd !== true) || --eventsLeft <= 0;
+    const run = await runScenario(test, { keepEvents: false, ...options, code: this.code, afterEvent });
+    const { traceHash, trace: events } = run;
     const { clues, examNote, errors, brokenCall, judgedCalls } = monitor;
     const seen = { broken: [...monitor.broken.values()], judgedCalls };
     const isMarked = (claim: string): boolean => clauseText({ claim }) === clauseText(clues[0]!);
     const note = events.findLast(({ kind, data }) => kind === 'clause' && isMarked(data.what));
     const trace = events.filter((event) => event.kind !== 'clause' || event === note);
-    return { clues, seen, examNote, used: [...used], errors, brokenCall, traceHash, trace };
+    const wait = findEndlessWait(waits, run);
+    return { clues, seen, examNote, wait, used: [...used], errors, brokenCall, traceHash, trace };
   }
 
   private compile(options: CompileOptions): CompiledModule {
     // This also refuses the globals that a solution may not use.
     const plain = compileModule(options);
-    if (!options.restricted) return plain;
+    if (!options.restricted) return this.withGivenWaits(options.file, plain);
     const { file, source, isAssumed } = options;
     const [folder] = Object.entries(this.folders).find(([, path]) => file.startsWith(path + sep)) ?? [];
     const contracts = this.contractsFor(folder, file);
@@ -145,21 +152,31 @@ export class CheckedSolution {
       file,
       isAssumed,
       code: body,
-      parameters: plain.parameters,
+      parameters: [...plain.parameters, WAIT_HOOKS],
       variables: { [HOOKS]: hooks },
     });
     return {
       ...plain,
       run: (exports, require, module, ...capabilities) => {
+        // A student cannot open a file of an assumed part, so its waits belong to no run.
+        const waitHooks = (isAssumed ? new PendingWaits() : this.waits).hooks(this.watcher!, placeAt);
         this.loading++;
         try {
-          run(exports, require, module, ...capabilities);
+          run(exports, require, module, ...capabilities, waitHooks);
         } finally {
           this.loading--;
         }
         wrapExports(module as { exports: Members }, contracts, wrap);
       },
     };
+  }
+
+  private withGivenWaits(file: string, plain: CompiledModule): CompiledModule {
+    const run: CompiledModule['run'] = (exports, ...others) => {
+      plain.run(exports, ...others);
+      watchGivenWaits(file, exports, this.waits);
+    };
+    return { ...plain, run };
   }
 
   private contractsFor(folder: string | undefined, file: string): Members {

@@ -1,6 +1,7 @@
 /** Rewrites a compiled file of the solution, so that its calls can be checked. Every line keeps its number. */
 import { type AnyNode, type Program, parse } from 'acorn';
 
+import { type Wrapper, findWaitWrappers } from '#grader/diagnosis/waits/instrument-waits';
 import type { CodePlace } from '#harness/workers/loader/code-place';
 import { type Insertion, childrenOf, withInsertions } from '#harness/workers/loader/syntax-tree';
 
@@ -31,6 +32,7 @@ export function startHook(offset: number): string {
 /**
  * Objects of the given code are frozen, and it compares some of them by identity. So they cannot be patched or replaced
  * to see the calls of their methods. Instead, each member expression of the solution passes through `Hooks.member`.
+ * The result also needs `WAIT_HOOKS`.
  *
  * @param code the result of `toJavaScript`
  * @param names the functions that have a contract
@@ -39,15 +41,17 @@ export function instrument(code: string, names: readonly string[], { countsCalls
   const program = parse(code, { ecmaVersion: 'latest', locations: true });
   const insertions: Insertion[] = [];
   const constants = new Map(names.flatMap((name) => initializerOf(program, name) ?? []));
+  const ofWaits = findWaitWrappers(program);
   const visit = (node: AnyNode, parent: AnyNode): void => {
-    const around = constants.has(node) ? [`${HOOKS}.checked('${constants.get(node)}',`, ')'] : memberHook(node, parent);
+    const own = constants.has(node) ? checkedHook(constants.get(node)!) : memberHook(node, parent);
+    const wrappers = [own, ofWaits.get(node)].filter((wrapper) => wrapper !== undefined);
     const isCounted = countsCalls === true && isFunction(parent) && parent.body === node;
     const isBlock = node.type === 'BlockStatement';
     if (isCounted && isBlock) insertions.push({ at: node.start + 1, text: `${startHook(parent.start)};` });
     if (isCounted && !isBlock) insertions.push({ at: node.start, text: `(${startHook(parent.start)},` });
-    if (around !== undefined) insertions.push({ at: node.start, text: around[0]! });
+    for (const [before] of wrappers) insertions.push({ at: node.start, text: before });
     for (const child of childrenOf(node)) visit(child, node);
-    if (around !== undefined) insertions.push({ at: node.end, text: around[1]! });
+    for (const [, after] of wrappers.toReversed()) insertions.push({ at: node.end, text: after });
     if (isCounted && !isBlock) insertions.push({ at: node.end, text: ')' });
   };
   for (const node of program.body) visit(node, program);
@@ -67,8 +71,12 @@ function initializerOf({ body }: Program, name: string): [[AnyNode, string]] | u
   return init ? [[init, name]] : undefined;
 }
 
+function checkedHook(name: string): Wrapper {
+  return [`${HOOKS}.checked('${name}',`, ')'];
+}
+
 /** The texts to put around `node`, if `parent` reads members of it. */
-function memberHook(node: AnyNode, parent: AnyNode): [string, string] | undefined {
+function memberHook(node: AnyNode, parent: AnyNode): Wrapper | undefined {
   const isMember = parent.type === 'MemberExpression' && parent.object === node;
   const isDestructured =
     parent.type === 'VariableDeclarator' && parent.init === node && parent.id.type === 'ObjectPattern';

@@ -37,6 +37,7 @@ async function guessFirstFailure(
   await explained;
   // The confirmation may have replaced the failure.
   if (failedInOrder(runs, course)[0] !== first || WITHOUT_GUESS.has(run.smallestFailure!.failure.property)) return;
+  if (run.smallestFailure!.failure.cause?.kind === 'endless wait') return;
   // The guess searches only the test's own part.
   if (run.earlierTest === undefined && end?.kind === 'done' && end.result.kind === 'guess')
     run.guess = end.result.guess;

@@ -22,8 +22,9 @@ export function docsOf(
   // In an instructor's test, any heading can be a property.
   const withHeading = isExtra ? findPageWith(anchorOfName(property), suite) : undefined;
   if (withHeading !== undefined) return `${withHeading}#${anchorOfName(property)}`;
-  // A loop that reaches a limit of the run is endless or wasteful, whatever the test is about.
-  const explained = cause?.kind === 'endless loop' ? 'spinning' : property;
+  // A loop that reaches a limit of the run is endless or wasteful, whatever the test is about. The same section
+  // explains a wait that never ends.
+  const explained = cause?.kind === 'endless loop' || cause?.kind === 'endless wait' ? 'spinning' : property;
   const [page, heading] = anchorOf(explained, suite.page)?.split('#') ?? [];
   if (page !== undefined && fits(page, suite, isExtra)) return `${pageFile({ page })}#${heading}`;
   const withSection = findPageWith(docsAnchor, suite);

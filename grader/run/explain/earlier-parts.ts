@@ -65,6 +65,8 @@ export class EarlierParts {
   private suspects(run: TestRun): readonly Part[] {
     const { test, smallestFailure, checkedCalls: checked } = run;
     if (checked === undefined || smallestFailure!.failure.property === 'not implemented') return [];
+    // The marked wait is a known mistake, in whichever part it is.
+    if (smallestFailure!.failure.cause?.kind === 'endless wait') return [];
     const { course, assumed } = this.code;
     const earlier = course
       .suiteOfTest(test.id)!

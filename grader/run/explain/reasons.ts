@@ -45,6 +45,7 @@ export function reasonOf(failure: Omit<FailureOfTest, 'testId' | 'verdict'>): st
     case 'endless loop':
       // If the loop is not known, only the function counts, because the line is arbitrary.
       return `${cause.kind}\n${cause.name ?? `${frame?.name} ${frame?.file}`}`;
+    case 'endless wait':
     case 'stub':
     case 'missing file':
     case 'missing export':

@@ -28,9 +28,12 @@ export function helpActions(facts: FailureFacts, { isLong }: { isLong: boolean }
   ];
 }
 
-/** If the cause may be in an earlier part, the hints of this test would mislead. A clause has its own hints. */
+/**
+ * The hints of this test would mislead if the cause may be in an earlier part, or is a wait that never ends. A clause
+ * has its own hints.
+ */
 export function hintsMayMislead(facts: FailureFacts): boolean {
-  return facts.earlier !== undefined && brokenClause(facts) === undefined;
+  return (facts.earlier !== undefined || facts.cause?.kind === 'endless wait') && brokenClause(facts) === undefined;
 }
 
 /** A long failure has no room for the command that shows more hints. */

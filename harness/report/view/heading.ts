@@ -38,6 +38,7 @@ export function isEndless({ cause }: Pick<Diagnosis, 'cause'>): boolean {
 function titleOfCause({ cause, property }: FailureFacts): string | undefined {
   if (property === 'does not load') return 'The code does not load';
   if (cause?.kind === 'missing export') return `The solution does not export ${cause.name}`;
+  if (cause?.kind === 'endless wait') return 'The code waits for something that never happens';
   // A loop that has reached a limit of the run has waited for many events, and each of them may be fast.
   if (cause?.kind === 'endless loop' && property === 'liveness') return 'The code does too much work';
   return cause && ENDLESS.get(cause.kind);

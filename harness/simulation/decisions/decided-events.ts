@@ -64,6 +64,10 @@ export class DecidedEvents implements EventSchedule {
     return event.at === this.now ? event : { ...event, at: this.now };
   }
 
+  pending(): readonly ScheduledEvent[] {
+    return this.queue.pending();
+  }
+
   private decided(decision: DecisionAt): ScheduledEvent | undefined {
     if (!('event' in decision)) return this.inserted(() => this.effects!.apply(decision));
     const event = this.channels().find(({ name }) => name === decision.event)?.events[0];

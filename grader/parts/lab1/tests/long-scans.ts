@@ -17,6 +17,11 @@ const STRIDE = 7;
  * exposes a solution that splits large batches.
  */
 const CHANGES_BETWEEN = 24;
+/**
+ * The reference's scans span about 30 batches. The writer stops after this many, because its large batches would keep
+ * the run busy for minutes if a scan never ends.
+ */
+const BATCHES_MAX = 300;
 
 /**
  * A writer updates the same keys in batch after batch. Concurrent scans of all keys each span many of these batches.
@@ -33,7 +38,7 @@ export const scanIsOneMoment = gradedTest('lab1', 'scan-is-one-moment', {
     await firstWrite(node.storage);
     let scanning = true;
     const writing = async (): Promise<void> => {
-      for (let number = 1; scanning; number++) {
+      for (let number = 1; scanning && number <= BATCHES_MAX; number++) {
         await node.storage.write(round(number, STRIDE));
         await context.simulation.sleep(1);
       }
