@@ -10,8 +10,10 @@ import { bytesOf } from '#kit/bytes';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { appendRejection, appendResponse } from '#grader/parts/scenarios/raft/fake-messages';
 import { ELECTION_TICKS, ScriptedGroup } from '#grader/parts/scenarios/raft/scripted-group';
+import { ScriptedNode } from '#grader/parts/scenarios/raft/scripted-node';
 
 import { commitsWithCongruentMembers } from './congruent-numbers';
+import { storageAfter } from './log-settings';
 import { replicatesNearDuplicates } from './range-ends';
 
 const PROPERTY = 'quorum';
@@ -34,6 +36,7 @@ export const commitQuorum = gradedTest('lab2ab', 'commit-quorum', {
     testCase('Replication works with the largest numbers and nearly equal commands', replicatesNearDuplicates, {
       onlyWith: CONGRUENT_NUMBERS,
     }),
+    testCase('A leader with a compacted log commits nothing before its followers answer', afterCompaction),
   ],
 });
 
@@ -116,4 +119,14 @@ async function onlyMembers(context: ScenarioContext): Promise<void> {
   );
   group.step(1, appendResponse({ from: 4, to: 1, term }, index));
   expectCommit(group, index, `3 of the members 1 to 4 have entry ${index}`);
+}
+
+/** A new leader knows no match index yet. So the index that a majority has is 0, which its log no longer contains. */
+async function afterCompaction(context: ScenarioContext): Promise<void> {
+  const storage = storageAfter({ index: 5, term: 1 });
+  const node = await ScriptedNode.start(context, { storage, property: 'commit', config: { sendsSnapshots: false } });
+  node.win();
+  node.expectStatus({ commit: 5 }, 'Node 1 has compacted its log up to entry 5, and no follower has answered yet');
+  node.acknowledge(2, 6);
+  node.expectStatus({ commit: 6 }, 'Node 2 has acknowledged entry 6, the first one after the compacted log');
 }
