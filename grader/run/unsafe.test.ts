@@ -37,6 +37,11 @@ describe('what the check has seen decides', () => {
     expect(names.filter((name) => showsHarm(instructors, failure(name, {})))).toEqual(['durability']);
   });
 
+  test('the line prefers a run with faults, in which the write is lost, to a check that it was synced', () => {
+    const tests = ['batch-in-order', 'acknowledged-survives-crash'].map((name) => failed(`lab1/${name}`, 'durability'));
+    expect(describeUnsafe(tests)).toEqual([expect.stringContaining('lab1/acknowledged-survives-crash shows')]);
+  });
+
   test('the line names the first test that shows harm, not the first that fails', () => {
     const tests = [
       { id: 'lab4b/errors', verdict: 'violation' as const, failure: { rule: 'linearizability', unsafe: false } },

@@ -1,5 +1,7 @@
 /** Finds the failures that show that a solution is unsafe. Without any, safety is unknown, not proved. */
+import { EDITION } from '#grader/catalogue/course';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { findTest } from '#grader/catalogue/suites';
 import type { Cause } from '#harness/verdict/cause';
 import type { Failure, Verdict } from '#harness/verdict/verdict';
 
@@ -34,7 +36,9 @@ export function unsafeProperties(tests: readonly Outcome[]): string[] {
 }
 
 /**
- * Says that the solution is unsafe, and names the first test that shows it. Empty if no test does.
+ * Says that the solution is unsafe, and names a test that shows it. Empty if no test does. A scripted test may see
+ * only the broken rule, such as a missing sync. So a simulation that violates the same property is preferred: there, a
+ * crash has lost the write.
  *
  * @param nameOf how the reader finds a test. Default: by its id
  */
@@ -44,6 +48,9 @@ export function describeUnsafe<Test extends Outcome>(
 ): string[] {
   const first = tests.find(isUnsafe);
   if (first === undefined) return [];
+  const isSimulated = (test: Test): boolean =>
+    isUnsafe(test) && test.failure!.rule === first.failure!.rule && findTest(test.id, EDITION)?.method === 'simulation';
+  const shown = tests.find(isSimulated) ?? first;
   const properties = unsafeProperties(tests).join(', ');
-  return [`This solution is unsafe. A run has violated: ${properties}.\nThe test ${nameOf(first)} shows the harm.`];
+  return [`This solution is unsafe. A run has violated: ${properties}.\nThe test ${nameOf(shown)} shows the harm.`];
 }
