@@ -54,7 +54,10 @@ export async function catchFailure(run: () => Promise<void>): Promise<RunFailed 
 
 /** Converts a value that the solution threw, or rejected with, into the failure of the run. It may be any value. */
 export function failureFrom(error: unknown): RunFailed {
-  if (!isError(error)) return crash('exception', `A value that is not an Error was thrown: ${describeThrown(error)}`);
+  if (!isError(error)) {
+    const advice = 'Only an Error knows its line, so write `throw new Error(…)`.';
+    return crash('exception', `A value that is not an Error was thrown: ${describeThrown(error)}\n${advice}`);
+  }
   const { name, message, stack } = fieldsOf(error);
   const cause = causeOf(error);
   const crashWith = (kind: string, text: string): RunFailed =>

@@ -97,10 +97,13 @@ const WRONG: Readonly<Record<string, readonly string[]>> = {
     'const votes = new Set<number>(); return ids.map((one) => ({ one, votes }));',
     'progress.set(id, { match: 0, pending: NONE });',
   ],
+  'has no stack': ["throw 'no leader';", 'throw names.join();', 'throw id;', "return Promise.reject('stopped');"],
   'does not copy `pending`': ['const first = { match: 0, pending: [] }; for (const _ of ids) all.push({ ...first });'],
 };
 
 const RIGHT = [
+  "try { use(1); } catch (error) { throw error; } if (id > 0) throw untyped; throw new Error('no leader');",
+  "return Promise.reject(new Error('stopped'));",
   'void save(); await save(); const stored = save(); job.done = save(); job.done ??= save(); return save();',
   'save().catch(use); save().then(use, use); save().catch(use).finally(() => use(1));',
   'use(() => { save().then(use); });',

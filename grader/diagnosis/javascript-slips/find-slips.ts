@@ -9,13 +9,21 @@ import ts from 'typescript';
 import { BYTES_RULES } from './bytes';
 import { Code } from './code';
 import { COLLECTION_RULES } from './collections';
+import { ERROR_RULES } from './errors';
 import { PROMISE_RULES } from './promises';
 import { SHARING_RULES } from './shared-arrays';
 import type { Slip, SlipSearch } from './slip';
 import { descendants, methodCall } from './syntax';
 import { TIMESTAMP_RULES } from './timestamps';
 
-const RULES = [...PROMISE_RULES, ...BYTES_RULES, ...COLLECTION_RULES, ...TIMESTAMP_RULES, ...SHARING_RULES];
+const RULES = [
+  ...PROMISE_RULES,
+  ...BYTES_RULES,
+  ...COLLECTION_RULES,
+  ...TIMESTAMP_RULES,
+  ...SHARING_RULES,
+  ...ERROR_RULES,
+];
 
 /** Returns the slips in the order of files and lines, at most one per line. */
 export function findSlips(search: SlipSearch): Slip[] {
