@@ -20,3 +20,10 @@ export function checkedFolders(partName: string): readonly string[] {
   const checked = part.optional === true ? PARTS.filter(({ lab }) => lab === part.lab) : COURSE_PARTS;
   return checked.map(({ folder }) => folder);
 }
+
+/** Whether a function or a method with this name has a contract, so that the course fixes its spelling. */
+export function hasContract(name: string): boolean {
+  const isIn = (contracts: unknown): boolean =>
+    typeof contracts === 'object' && (Object.hasOwn(contracts!, name) || Object.values(contracts!).some(isIn));
+  return PARTS_WITH_CONTRACTS.some(({ folder }) => isIn(loadPartModule(folder, 'contracts/index.ts')?.contracts));
+}

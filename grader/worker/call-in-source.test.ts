@@ -119,6 +119,20 @@ test.each<[string, CauseKind, PrintedFrame[], number | undefined]>([
   expect(failureClue({ cause: { kind }, stack })?.place.line).toBe(line);
 });
 
+test.each<[CauseKind, string, number]>([
+  ['uncaught error', 'This line calls `propose`, which threw the error.', 6],
+  ['programming error', 'The error came from this line.', 40],
+])('the mark for the %s of an earlier part says: %s', (kind, claim, line) => {
+  const earlier = (method: string, at: number) => ({
+    ...parsed(6),
+    line: at,
+    method,
+    file: '/solution/lab2a/replication.ts',
+  });
+  const stack = [earlier('checkLeader', 40), earlier('propose', 50), parsed(6), parsed(18)];
+  expect(failureClue({ cause: { kind }, stack }, root)).toMatchObject({ claim, place: { line } });
+});
+
 test('a run that does not end names the loop around an `await`, at which V8 places an async frame', () => {
   const failure: Failure = { ...ANY, cause: { kind: 'endless run' } };
   const lastCalls = [frameOf(9), `${frameOf(18)}\n    at async put (${file}:9:5)`];

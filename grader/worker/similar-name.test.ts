@@ -1,6 +1,6 @@
 import { breakReference } from '#grader/run/testing/broken-solution';
 
-import { isMisspelled, similarName } from './similar-name';
+import { isMisspelled, misspelling } from './similar-name';
 
 test.each([
   ['rawGett', true],
@@ -19,7 +19,7 @@ test('the misspelled name of a function or a method is found with its line', () 
     'raw-api.ts': (text) => text.replace('function rawGet', 'function rawGett'),
     'standalone-storage.ts': (text) => text.replace('async start()', 'async strat()'),
   });
-  const find = (called: string): string | undefined => similarName(called, [`${solution.folder}/lab1`]);
+  const find = (called) => misspelling(called, [`${solution.folder}/lab1`], { isOwnCall: false })?.advice;
   try {
     expect(find('rawGet')).toMatch(/^Did you mean rawGet instead of rawGett \(.*raw-api\.ts:\d+\)\?$/);
     expect(find('start')).toMatch(/instead of strat \(.*standalone-storage\.ts:\d+\)\?$/);
@@ -28,3 +28,31 @@ test('the misspelled name of a function or a method is found with its line', () 
     solution.discard();
   }
 });
+
+test.each([
+  [
+    'a call',
+    'writ',
+    (text) => text.replace('engine.write(', 'engine.writ('),
+    'call',
+    /^Did you mean write instead of writ\?$/,
+  ],
+  [
+    'a method',
+    'write',
+    (text) => text.replace('async write(', 'async writ('),
+    'declaration',
+    /write instead of writ \(/,
+  ],
+])(
+  'if the solution calls its own code and misspells %s, the advice names the right word',
+  (_, called, edit, of, advice) => {
+    const solution = breakReference({ 'standalone-storage.ts': edit });
+    try {
+      const found = misspelling(called, [`${solution.folder}/lab1`], { isOwnCall: true });
+      expect(found).toEqual({ of, advice: expect.stringMatching(advice) });
+    } finally {
+      solution.discard();
+    }
+  },
+);

@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { hasContract } from '#grader/catalogue/contracts';
+import { loadTool } from '#harness/workers/loader/load-tool';
 import { decodeText } from '#kit/decode-text';
 import { isForeign, listNames, isOwnTest } from '#server/system/list-files';
 
@@ -8,22 +10,40 @@ import { isForeign, listNames, isOwnTest } from '#server/system/list-files';
 const DECLARED =
   /^(?:export (?:async )?(?:function\*?|const|let|class) (\w+)|\s+(?:public )?(?:async )?(\w+)\([^;]*\{$)/;
 
+export interface Misspelling {
+  /** Which of the two names is wrong. */
+  readonly of: 'call' | 'declaration';
+  /** `Did you mean rawGet instead of rawGett (…/raw-api.ts:27)?` */
+  readonly advice: string;
+}
+
 /**
- * Suggests a correction if given code calls a missing function whose name the solution may have misspelled. The type
- * check misses this, because it reads only the solution.
+ * Suggests a correction if a missing function is called, and the solution declares a similar name. The type check misses
+ * a call of given code, because it reads only the solution.
  *
  * @param called the name of the missing function
  * @param folders the folders of the solution
- * @returns `Did you mean rawGet instead of rawGett (…/raw-api.ts:27)?`, or `undefined`
+ * @param isOwnCall whether the solution has made the call. Then the call is wrong, unless the course requires its name
  */
-export function similarName(called: string, folders: readonly string[]): string | undefined {
+export function misspelling(
+  called: string,
+  folders: readonly string[],
+  { isOwnCall }: { readonly isOwnCall: boolean },
+): Misspelling | undefined {
+  const similar = findSimilar(called, folders);
+  if (similar === undefined) return undefined;
+  if (isOwnCall && !loadTool(() => hasContract(called)))
+    return { of: 'call', advice: `Did you mean ${similar.name} instead of ${called}?` };
+  return { of: 'declaration', advice: `Did you mean ${called} instead of ${similar.name} (${similar.place})?` };
+}
+
+function findSimilar(called: string, folders: readonly string[]): Record<'name' | 'place', string> | undefined {
   for (const file of [...new Set(folders)].flatMap(filesOf)) {
     const lines = decodeText(readFileSync(file)).split('\n');
     for (const [i, line] of lines.entries()) {
       const [, exported, method] = DECLARED.exec(line) ?? [];
       const name = exported ?? method;
-      if (name !== undefined && isMisspelled(name, called))
-        return `Did you mean ${called} instead of ${name} (${file}:${i + 1})?`;
+      if (name !== undefined && isMisspelled(name, called)) return { name, place: `${file}:${i + 1}` };
     }
   }
   return undefined;

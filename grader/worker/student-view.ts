@@ -9,7 +9,7 @@ import { showPath } from '#harness/workers/loader/show-path';
 import { withSlashes } from '#server/system/paths';
 
 import { callInSource, functionInSource } from './call-in-source';
-import { similarName } from './similar-name';
+import { misspelling } from './similar-name';
 
 export interface StudentViewOptions {
   /** The folder of TypeKV. */
@@ -67,7 +67,7 @@ export function studentView({ error, ...failure }: Failure, options: StudentView
   if (loop !== undefined) return show([], loop, loop.cause, loop.frames);
 
   const own = ownFrames(frames, solution).slice(0, FRAMES_MAX);
-  const misspelled = misspelling(failure.cause, solution);
+  const misspelled = misspelledName(failure.cause, solution, frames);
   const before = [...text, ...(misspelled?.text ?? [])];
   const found = own.length > 0 ? undefined : (missingAwait(options) ?? failedCall(error, options));
   const cause = misspelled?.cause ?? failure.cause ?? found?.cause;
@@ -132,11 +132,17 @@ function ownStack(
 }
 
 /** Suggests a name of the solution that resembles a missing one. */
-function misspelling(cause: Cause | undefined, solution: readonly string[]): Omit<Finding, 'frames'> | undefined {
+function misspelledName(
+  cause: Cause | undefined,
+  solution: readonly string[],
+  frames: readonly Frame[],
+): Omit<Finding, 'frames'> | undefined {
   if (cause?.kind !== 'missing export' && cause?.kind !== 'missing function') return undefined;
-  const similar = similarName(cause.name!, solution);
-  if (similar === undefined) return undefined;
-  return { text: [similar], cause: cause.kind === 'missing function' ? { ...cause, kind: 'misspelled name' } : cause };
+  const found = misspelling(cause.name!, solution, { isOwnCall: ownFrames(frames.slice(0, 1), solution).length > 0 });
+  if (found === undefined) return undefined;
+  // A wrong call keeps its cause, so that its line is marked.
+  const isDeclaration = cause.kind === 'missing function' && found.of === 'declaration';
+  return { text: [found.advice], cause: isDeclaration ? { ...cause, kind: 'misspelled name' } : cause };
 }
 
 /**

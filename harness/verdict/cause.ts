@@ -5,7 +5,7 @@ import type { PrintedFrame } from '#harness/trace/stack-frame';
  * Some of the kinds need an explanation:
  *
  * - `missing function`: a call of something that is not a function, unless the export is known to be missing or the
- *   solution has a similar name;
+ *   solution has misspelled the function's declaration;
  * - `programming error`: any other error that JavaScript throws by itself, such as a `TypeError`;
  * - `uncaught error`: a `TypeKVError` was thrown, and nothing caught it;
  * - `error not returned`: a request threw the error that the test expected in its response;
