@@ -10,7 +10,7 @@ import {
 import type { TestResult } from '#grader/run/results';
 import { abridgeAfterFinding, findingIn } from '#harness/report/abridge';
 import { type FailureView, failureView } from '#harness/report/failure-view';
-import { clauseSentence } from '#harness/report/story/clue';
+import { clauseSentence, secondMistake } from '#harness/report/story/clue';
 import { type Comparison, aroundDifference, differs, firstDifference } from '#harness/report/story/comparison';
 import { comparisonLines } from '#harness/report/text/comparison-table';
 import { pointerLines, viewParagraphs } from '#harness/report/text/view-lines';
@@ -58,7 +58,7 @@ export function shortFailure(failing: Failing, style: FailureStyle): readonly Bl
     wholeBlock(RANK.details, givenLines(view, columns)),
     valuesBlock(comparison ?? [], style),
     markBlock(pointerLines({ line }, style), pointerLines({ suspect }, style)),
-    wholeBlock(RANK.otherFunctions, otherFunctions(failing, style)),
+    wholeBlock(RANK.otherFunctions, [...secondMistakeLines(view, columns), ...otherFunctions(failing, style)]),
     ...findingBlocks(failing, style),
     printedBlock(test, style),
     wholeBlock(RANK.context, hintLines(view, columns)),
@@ -105,6 +105,10 @@ function givenLines({ clause }: FailureView, columns: number): string[] {
   if (!clause?.given) return [];
   const lines = wrapCell(clause.given.replaceAll('`', ''), columns - 2, Infinity);
   return lines.map((line) => `  ${line}`);
+}
+
+function secondMistakeLines({ clause }: FailureView, columns: number): string[] {
+  return clause === undefined ? [] : secondMistake(clause).flatMap((text) => wrap(text.replaceAll('`', ''), columns));
 }
 
 function hintLines({ actions }: FailureView, columns: number): string[] {

@@ -174,9 +174,8 @@ function isLineClue(clue: unknown, kind: string): boolean {
 
 function areCheckedCalls(checked: unknown): boolean {
   if (!isRecord(checked) || !Array.isArray(checked.clues) || !Array.isArray(checked.used)) return false;
-  const { functions = [], seen } = checked;
+  const { seen } = checked;
   if (seen !== undefined && !areSeenClauses(seen)) return false;
-  if (!Array.isArray(functions) || !functions.every((clue) => isLineClue(clue, 'fact'))) return false;
   const areClues = checked.clues.every((clue, i) => (i === 0 ? isClause(clue) : isLineClue(clue, 'fact')));
   return checked.clues.length <= 2 && areClues && checked.used.every(isShortText);
 }
@@ -194,9 +193,9 @@ function isSeenClause(clause: unknown): boolean {
 
 function isClause(clue: unknown): boolean {
   if (!isRecord(clue) || clue.kind !== 'clause') return false;
-  const { kind: _, claim, given, hint, place, comparison, courseRule, ...others } = clue;
+  const { kind: _, claim, given, hint, place, comparison, courseRule, alsoBroken = '', ...others } = clue;
   if (!isEmpty(others) || (courseRule !== undefined && !isCourseRule(courseRule))) return false;
-  return [claim, given, hint].every(isShortText) && isPlace(place) && isComparison(comparison);
+  return [claim, given, hint, alsoBroken].every(isShortText) && isPlace(place) && isComparison(comparison);
 }
 
 function isComparison(comparison: unknown): boolean {

@@ -82,6 +82,23 @@ test('the innermost function is blamed first, also inside one file, and its call
   expect(claims).toEqual(['`g` did wrong', '`f` passed a negative number']);
 });
 
+test.each([
+  ['another input is named beside the mark', true, 'gave no answer'],
+  ['the same input is an echo', false, undefined],
+])('a second clause that a call breaks for %s', (_, isOtherInput, expected) => {
+  const { f, monitor } = load('function f() {}', {
+    f(call) {
+      call.given(() => 'The first proposal.');
+      call.expect(CLAUSE, { term: [1, 0] });
+      if (isOtherInput) call.given(() => 'The third proposal.');
+      call.expect({ broken: 'gave no answer', hint: '' }, { answers: [1, 0] });
+    },
+  });
+  f();
+  const [clue] = monitor.clues;
+  expect([clue.claim, clue.alsoBroken]).toEqual(['`f` did wrong', expected]);
+});
+
 test('a promise is checked before its caller continues, and a watch ends with the call', async () => {
   const seen: string[] = [];
   const { f, monitor } = load('async function f(p) { await null; p.send(); return () => p.send(); }', {

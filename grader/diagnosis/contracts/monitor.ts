@@ -4,11 +4,12 @@
  * A test often has many cases, and fails in the last. So the mark shows the clause's first break in the latest case.
  *
  * A call during which a clause breaks may only pass that mistake on. So its further breaks are **echoes**, which blame
- * nobody. Echoes are found by time, because the stack misses the callees of an asynchronous function.
+ * nobody. Echoes are found by time, because the stack misses the callees of an asynchronous function. But if the marked
+ * call breaks a second clause for another of its inputs, either can be what the test finds, so the mark names both.
  */
 import type { SeenClause } from '#grader/worker/task';
 import { equalValues } from '#harness/checkers/difference';
-import { type Clue, type Place, clauseText } from '#harness/report/story/clue';
+import { type BrokenClause, type Clue, type Place, clauseText } from '#harness/report/story/clue';
 import type { CodeWatcher } from '#harness/simulation/code-source';
 import { milestones } from '#harness/simulation/milestones';
 import type { Overlooked } from '#harness/verdict/detail';
@@ -242,6 +243,8 @@ class CheckedCall extends WatchedEnding implements Call {
   /** If the monitor has counted more breaks than these, those of this call are echoes. */
   private knownBreaks = this.monitor.breaks;
   private start: SolutionCall | undefined;
+  /** The clue with which this call was marked, and the description of the input that it is about. */
+  private ownMark: { readonly clue: BrokenClause; readonly describe: () => string } | undefined;
   private readonly watches: [target: object, watch: Watch][] = [];
 
   constructor(
@@ -282,6 +285,7 @@ class CheckedCall extends WatchedEnding implements Call {
     const known = monitor.broken.get(text);
     const movesMark = monitor.marked?.text === text ? monitor.marked.caseNumber !== milestones.subjects : corrupts;
     if (corrupts) monitor.callsLeft = 0;
+    if (isEcho && text !== monitor.marked?.text) this.addToMark(clause);
     if (known !== undefined && (isEcho || !(known.isEcho || movesMark))) return;
     const callsBefore = monitor.judgedCalls[checked.name] ?? 0;
     if (!isEcho) {
@@ -297,14 +301,24 @@ class CheckedCall extends WatchedEnding implements Call {
   private mark({ broken, hint, exam, courseRule }: Clause, values: Values, effect: Effect | undefined): void {
     const claim = `\`${this.checked.name}\` ${broken}`;
     const clause = { given: this.describeInputs(), comparison: comparisonOf(values), hint };
+    const place = this.checked.place();
+    const clue: BrokenClause = { kind: 'clause', claim, place, ...clause, ...(courseRule && { courseRule }) };
+    this.ownMark = { clue, describe: this.describe };
     this.monitor.examNote = exam && { ...exam, ...this.examState };
     this.monitor.brokenCall = this.start;
     this.monitor.clues = [
-      { kind: 'clause', claim, place: this.checked.place(), ...clause, ...(courseRule && { courseRule }) },
+      clue,
       ...(effect === undefined
         ? []
         : [{ kind: 'fact' as const, claim: `This is the call of \`${effect.method}\`.`, place: effect.place }]),
     ];
+  }
+
+  /** Names a second broken clause beside the mark, if the mark is about another input of this call. */
+  private addToMark({ broken }: Clause): void {
+    const { monitor, ownMark } = this;
+    if (ownMark === undefined || monitor.clues[0] !== ownMark.clue || ownMark.describe === this.describe) return;
+    monitor.clues = monitor.clues.with(0, { ...ownMark.clue, alsoBroken: broken });
   }
 
   private describeInputs(): string {

@@ -16,6 +16,8 @@ export interface BrokenClause extends Omit<LineClue, 'kind' | 'claim' | 'isOfFun
   /** A question about the clause. */
   readonly hint: string;
   readonly courseRule?: CourseRule | undefined;
+  /** What else the same call did wrong, for another of its inputs: `left a proposal without an answer`. */
+  readonly alsoBroken?: string;
   /** Whether the call is known to precede the one that the finding describes. Default: false. */
   readonly isEarlier?: boolean;
   /** The line of the write, the message or the other call that has broken the clause. */
@@ -66,6 +68,12 @@ export function clauseText({ claim }: Pick<Clue, 'claim'>): string {
 export function clauseSentence({ claim, step, isEarlier }: ShownClause): string {
   if (isEarlier === true) return `In an earlier call${step === undefined ? '' : ` (step ${step})`}, ${claim}`;
   return step === undefined ? claim : `In step ${step}, ${claim}`;
+}
+
+/** Warns that the marked clause need not be the one that the test has found. Empty if it is the only one. */
+export function secondMistake({ alsoBroken }: ShownClause): string[] {
+  if (alsoBroken === undefined) return [];
+  return [`The same call also ${alsoBroken}. That may be a second mistake, and the one that the test has found.`];
 }
 
 /** Lines of code without their common indentation. A tab counts as two spaces. */

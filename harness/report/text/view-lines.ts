@@ -1,5 +1,5 @@
 import type { FailureView, Pointer, Symptom } from '#harness/report/failure-view';
-import { type LineClue, type Place, type ShownClause, clauseSentence, dedent } from '#harness/report/story/clue';
+import { type LineClue, type ShownClause, clauseSentence, dedent, secondMistake } from '#harness/report/story/clue';
 import { comparisonLines } from '#harness/report/text/comparison-table';
 import { NUMBER_WIDTH, numbered, storyTable } from '#harness/report/text/story-table';
 import { wrap, wrapCell, wrapText } from '#harness/report/text/wrap';
@@ -39,6 +39,7 @@ export function pointerLines(
   return [
     ...(clause === undefined ? [] : clauseLines(clause, line, { columns, colors })),
     ...(line === undefined ? [] : markLines(line, { columns, colors })),
+    ...(clause === undefined ? [] : secondMistake(clause)).flatMap((text) => wrap(text.replaceAll('`', ''), columns)),
     ...(guess === undefined ? [] : wrap(guess, columns).map(colors.cyan)),
   ];
 }

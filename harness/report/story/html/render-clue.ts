@@ -6,6 +6,7 @@ import {
   clauseSentence,
   dedent,
   isDocComment,
+  secondMistake,
 } from '#harness/report/story/clue';
 import type { Comparison } from '#harness/report/story/comparison';
 import { escapeMarkup } from '#harness/report/story/html/escape';
@@ -58,7 +59,10 @@ function renderClause(clause: ShownClause): string {
   return `<figure ${classes('clue', 'clause')}><figcaption><b>${inline(clauseSentence(clause))}</b> \
 ${renderPlace({ ...place, function: '' })}</figcaption><div class="story-values">\
 ${given === undefined ? '' : `<p>${inline(given)}</p>`}\
-${comparison.length === 0 ? '' : renderComparison(comparison)}</div></figure>`;
+${comparison.length === 0 ? '' : renderComparison(comparison)}\
+${secondMistake(clause)
+  .map((text) => `<p>${inline(text)}</p>`)
+  .join('')}</div></figure>`;
 }
 
 function renderPlace({ file, line, function: name }: Place): string {
