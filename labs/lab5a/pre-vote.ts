@@ -5,12 +5,6 @@
  * it campaigns (PreVote: Raft thesis, section 9.6), and ignores vote requests
  * while it has a leader (section 4.2.3).
  *
- * A node whose election timeout has elapsed first asks the others: would you
- * vote for me in the next term? It starts an election only if a majority says
- * yes. Neither the question nor the answer changes a term or a vote. A node
- * that asks is a follower without a leader, so the earlier parts need no new
- * role. As soon as it hears from a leader, the answers stop counting.
- *
  * The host calls these functions only if `config.preVote` is not 'none'. It
  * fills in the `from` of all messages, and the `term` of all except
  * `MsgPreVote` and `MsgPreVoteResp`. `contextOf`, `hasContext` and
@@ -23,26 +17,22 @@ import type { RaftState } from '#kit/raft/state';
 import type { Message } from '#kit/wire/raft';
 
 /**
- * Handles one tick of a follower or candidate that asks before it campaigns.
- * The host calls it instead of lab2a's `tickElection`. When the election
- * timeout has elapsed, it starts a round of pre-votes.
+ * Handles one tick of a follower or candidate, instead of lab2a's
+ * `tickElection`. A round of pre-votes starts exactly when lab2a would start an
+ * election.
  */
 export function tickPreVote(state: RaftState): void {
   throw new NotImplemented('lab5a: tickPreVote');
 }
 
 /**
- * Starts a round of pre-votes. This node becomes a follower that knows no
- * leader, in the same term and with the same vote, and its election timer
- * restarts. It sends `MsgPreVote` to every other member, with
+ * Asks the other members whether they would vote for this node in the next term
+ * (`MsgPreVote`). That election might never happen, so afterwards this node is
+ * a follower with its old term and vote. It knows no leader, and waits for a
+ * new election timeout.
  *
- * - the term that the election would have: its own plus 1;
- * - the index and term of its last entry;
- * - the context of the new round: increase `preVoteRound`, and pass it to
- *   `contextOf`.
- *
- * The node counts as agreeing with itself, so the only member of a group starts
- * the election at once.
+ * The round has the next number, so that no earlier answer counts in it. This
+ * node agrees with itself, and campaigns as soon as a majority agrees.
  */
 export function startPreVote(state: RaftState): void {
   throw new NotImplemented('lab5a: startPreVote');
@@ -53,22 +43,22 @@ export function startPreVote(state: RaftState): void {
  * does not change the term. The host calls this before it does anything else
  * with a message.
  *
- * A node ignores vote requests and pre-votes if it leads, or if it has heard
- * from a leader less than `electionTicks` ticks ago. The exception is the vote
- * request of a leader transfer, which has the context `TRANSFER_CONTEXT`,
- * because in that case the leader wants to be replaced.
+ * No election may disturb a working leader, unless that leader has asked for it
+ * with a transfer. A leader counts as working for itself, and for each node
+ * that has heard from it less than `electionTicks` ticks ago. Only requests for
+ * a vote or a pre-vote are ever dropped.
  */
 export function ignoresCampaign(state: RaftState, message: Message): boolean {
   throw new NotImplemented('lab5a: ignoresCampaign');
 }
 
 /**
- * Compares the term of an incoming message with our own, as lab2a's `checkTerm`
- * does. The host calls it instead of that function.
+ * Compares the term of an incoming message with our own. The host calls it
+ * instead of lab2a's `checkTerm`.
  *
- * If the term of the message belongs to an election that was only asked about,
- * nothing changes here, and the message is always handled. If the sender really
- * is in that term, the message is checked as in lab2a.
+ * A term that was only asked about must depose nobody, so such a message is
+ * always handled, and changes nothing here. If the sender really is in the
+ * message's term, lab2a's rules hold.
  *
  * @returns true if the caller should handle the message
  */
@@ -80,13 +70,13 @@ export function checkTermWithPreVote(
 }
 
 /**
- * Answers a pre-vote of any term. This node agrees exactly if the request's
- * term is higher than its own, and the sender's log is at least as up to date
- * as its own (Raft, section 5.4.1).
+ * Answers a pre-vote of any term with a `MsgPreVoteResp`. The answer is yes
+ * exactly if the sender's log deserves a vote (Raft, section 5.4.1) in a term
+ * that this node has not reached yet. It promises nothing, so nothing else
+ * changes.
  *
- * The answer is a `MsgPreVoteResp`. A yes has the request's term. A no has
- * `reject` set, and this node's term. Both have the request's context. Nothing
- * else changes.
+ * The sender must be able to tell to which round the answer belongs. A yes
+ * names the term that was asked about, and a no names this node's own.
  */
 export function handlePreVote(
   state: RaftState,
@@ -96,13 +86,14 @@ export function handlePreVote(
 }
 
 /**
- * Handles the answer to a pre-vote. This node starts an election as soon as a
- * majority of the current members has agreed to its latest question, unless it
- * has heard from a leader since it asked, or lab3a's `mayCampaign` forbids it.
- * Answers can arrive late and twice.
+ * Handles the answer to a pre-vote. This node campaigns as soon as a majority
+ * of the current members has agreed to its latest question, if lab3a allows it
+ * to campaign.
  *
- * You need not worry about a leader that came and went: whenever a node forgets
- * its leader, `preVoteRound` increases.
+ * Answers can arrive late and twice. The question is obsolete once this node
+ * has heard from a leader or changed its term, and then no answer may start an
+ * election. A node that forgets a silent leader always gets a new
+ * `preVoteRound`.
  */
 export function handlePreVoteResponse(
   state: RaftState,
@@ -112,9 +103,12 @@ export function handlePreVoteResponse(
 }
 
 /**
- * Handles `MsgTimeoutNow`: the leader transfers its leadership to this node. It
- * starts an election as in lab3a, without a pre-vote. The vote requests of this
- * election, and no other messages, have the context `TRANSFER_CONTEXT`.
+ * Handles `MsgTimeoutNow`: the leader transfers its leadership to this node.
+ * lab3a's rules for that message still hold, and there is no pre-vote.
+ *
+ * The voters still hear from the leader, so they must be able to recognize this
+ * election. Its vote requests, and no other messages, have the context
+ * `TRANSFER_CONTEXT`.
  */
 export function campaignForTransfer(state: RaftState): void {
   throw new NotImplemented('lab5a: campaignForTransfer');

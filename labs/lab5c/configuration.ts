@@ -26,8 +26,8 @@ export function isVoter(
 }
 
 /**
- * Returns all nodes that receive the log, in ascending order: the voters of
- * both configurations, and the learners.
+ * Returns all nodes that receive the log, whether or not they vote, each once
+ * and in ascending order.
  */
 export function membersOf({
   voters,
@@ -38,9 +38,9 @@ export function membersOf({
 }
 
 /**
- * Returns whether a majority agrees: more than half of `voters`, and if the
- * configuration is joint, also more than half of `votersOutgoing`. Other nodes
- * do not count.
+ * Returns whether the nodes that agree can decide for the group. They can if
+ * they are a majority of each group of voters that is in force, so that no
+ * other nodes can decide differently.
  *
  * @param agrees tells whether one node agrees: for example, whether it has
  *   voted for a candidate, has an entry, or has answered
@@ -53,21 +53,18 @@ export function hasMajority(
 }
 
 /**
- * Returns the configuration after `change`. The arguments are not modified.
- * There are three kinds of changes, as in etcd's raft:
+ * Returns the configuration after `change`, without modifying the arguments.
+ * Every majority before the change shares a node with every majority after it.
  *
- * - **Leave**: no `changes`, and the transition `Auto`. The old voters stop
- *   voting, `learnersNext` become learners, and `autoLeave` is false.
- * - **Simple**: one entry in `changes`, and the transition `Auto`. It takes
- *   effect at once.
- * - **Enter**: all other changes. The current `voters` become `votersOutgoing`,
- *   and `changes` apply in order. `autoLeave` is true unless the transition is
- *   `Explicit`.
+ * With the transition `Auto`, one entry in `changes` needs no joint
+ * configuration, and no entry means "leave the joint configuration". Every
+ * other change enters one. `autoLeave` is true only in a joint configuration
+ * whose transition was not `Explicit`.
  *
- * In the new configuration, `AddNode` makes its node a voter, `AddLearnerNode`
- * makes it a learner, and `RemoveNode` makes it neither, whatever it was
- * before. No node is a learner while it votes, so a demoted old voter waits in
- * `learnersNext`. A change without effect is not an error.
+ * The last entry of `changes` that names a node decides what that node becomes.
+ * An old voter keeps its vote until the group leaves the joint configuration,
+ * and no node is a learner while it votes. A change without effect is not an
+ * error.
  *
  * @throws TypeKVError `ConfChangeRefused`, with the reason as its message, if
  *   there is no joint configuration to leave, if a joint configuration gets any

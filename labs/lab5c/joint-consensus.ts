@@ -17,30 +17,31 @@ import type { RaftState } from '#kit/raft/state';
 import type { ConfState, ConfChangeV2 } from '#kit/wire/raft';
 
 /**
- * Commits the highest index that a majority has, if that entry has the leader's
- * current term (Raft, section 5.4.2). It replaces lab2a's `maybeCommit`: the
- * host calls it after each event of a leader, and lets nothing else move a
- * leader's commit index.
+ * Commits all that lab2a's rule for commits allows (Raft, section 5.4.2), with
+ * the majorities of `state.confState`. It replaces `maybeCommit`: the host
+ * calls it after each event of a leader, and lets nothing else move a leader's
+ * commit index.
  */
 export function maybeCommitJoint(state: RaftState): void {
   throw new NotImplemented('lab5c: maybeCommitJoint');
 }
 
 /**
- * Decides an election: this candidate becomes the leader if a majority has
- * voted for it, and a follower that knows no leader if a majority is no longer
- * possible. The host calls it after each event of a candidate. `state.votes`
- * has all answers so far, including those of learners.
+ * Ends this candidate's election as soon as its result is certain. A winner
+ * leads, and a loser is a follower that knows no leader. The host calls it
+ * after each event of a candidate. `state.votes` has all answers so far,
+ * including those of learners.
  */
 export function countVotesJoint(state: RaftState): void {
   throw new NotImplemented('lab5c: countVotesJoint');
 }
 
 /**
- * Returns whether this node may start an election: it is a voter, and it has
- * applied every change that it knows to be committed. It replaces lab3a's
- * `mayCampaign`, and has the same reason: the majorities of two consecutive
- * configurations overlap, but those of others may not.
+ * Returns whether this node may start an election. It replaces lab3a's
+ * `mayCampaign`. A node without a vote must never lead. Nor may a node campaign
+ * with a configuration that it knows to be outdated: the majorities of two
+ * consecutive configurations overlap, but those of others may not. Nothing else
+ * delays an election.
  */
 export function mayCampaignJoint({
   config,
@@ -53,7 +54,8 @@ export function mayCampaignJoint({
 /**
  * Appends an `EntryConfChangeV2` to the leader's log, whose data is
  * `ConfChangeV2.encode(change).finish()`. The configuration does not change
- * yet. A refusal appends nothing.
+ * yet. As in lab3a, `pendingConfIndex` is afterwards the index of this entry. A
+ * refusal changes nothing.
  *
  * @returns the index and term of the entry
  * @throws TypeKVError `NotLeader` if this node is not the leader, or is
@@ -69,14 +71,15 @@ export function proposeConfChangeV2(
 }
 
 /**
- * Applies `change` to `confState`, and updates `members` to match. The host
- * calls it when it applies the entry of `change`, and calls `advance` for the
- * entry afterwards.
+ * Makes the configuration after `change` this node's own, in `confState` and
+ * `members`. The host calls it when it applies the entry of `change`, and calls
+ * `advance` for the entry afterwards.
  *
- * A leader treats added and removed members as in lab3a, and keeps the progress
- * of all others. A transfer ends exactly if its target no longer votes. A
- * leader that no longer votes, in either group, sends the members a last
- * heartbeat and becomes a follower that knows no leader (Raft, section 6).
+ * A leader treats added and removed members as in lab3a, and forgets nothing
+ * about the others. Only a voter can lead, or be the target of a transfer
+ * (Raft, section 6). So a leader that has lost its vote ends as a follower that
+ * knows no leader, after a last heartbeat has told the members that the change
+ * is committed.
  */
 export function applyConfChangeV2(
   state: RaftState,
@@ -86,9 +89,10 @@ export function applyConfChangeV2(
 }
 
 /**
- * Proposes to leave a joint configuration that has `autoLeave`: once, and as
- * soon as the leader can accept a change. A new leader does so if its
- * predecessor could not. The host calls this on a leader after each event.
+ * Makes sure that a joint configuration with `autoLeave` ends, whichever leader
+ * has entered it. The change that leaves it is proposed once, as soon as the
+ * leader can accept a change. The host calls this on a leader after each event,
+ * also during a transfer, and expects no error.
  */
 export function maybeLeaveJoint(state: RaftState): void {
   throw new NotImplemented('lab5c: maybeLeaveJoint');
@@ -104,10 +108,10 @@ export function saveConfState({ members, confState }: RaftState): ConfState {
 }
 
 /**
- * Sets `confState` and `members` from a snapshot. The host calls it after lab2c
- * has restored this node's log from that snapshot. A snapshot from a node
- * without this part has no `v2`, and then all its `nodes` vote (see
- * `newConfState` in `#kit/raft/conf-state`).
+ * Makes the configuration of a snapshot this node's own, in `confState` and
+ * `members`. The host calls it after lab2c has restored this node's log from
+ * that snapshot. A snapshot from a node without this part has no `v2`, and then
+ * all its `nodes` vote.
  */
 export function restoreConfState(
   state: RaftState,

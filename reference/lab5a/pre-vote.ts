@@ -3,11 +3,6 @@
  * (PreVote: Raft thesis, section 9.6), and ignores vote requests while it has a leader (section
  * 4.2.3).
  *
- * A node whose election timeout has elapsed first asks the others: would you vote for me in the
- * next term? It starts an election only if a majority says yes. Neither the question nor the answer
- * changes a term or a vote. A node that asks is a follower without a leader, so the earlier parts
- * need no new role. As soon as it hears from a leader, the answers stop counting.
- *
  * The host calls these functions only if `config.preVote` is not 'none'. It fills in the `from` of
  * all messages, and the `term` of all except `MsgPreVote` and `MsgPreVoteResp`. `contextOf`,
  * `hasContext` and `TRANSFER_CONTEXT` are in `#kit/raft/context`, and `makeMessage` is in
@@ -23,9 +18,11 @@ import type { RaftState } from '#kit/raft/state';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 /**
- * Handles one tick of a follower or candidate that asks before it campaigns. The host calls it
- * instead of lab2a's `tickElection`. When the election timeout has elapsed, it starts a round of
- * pre-votes.
+ * Handles one tick of a follower or candidate, instead of lab2a's `tickElection`. A round of
+ * pre-votes starts exactly when lab2a would start an election.
+ *
+ * @hint
+ * Count in `electionElapsed`, and call `startPreVote` at `electionTimeout`.
  */
 export function tickPreVote(state: RaftState): void {
   state.electionElapsed++;
@@ -33,16 +30,18 @@ export function tickPreVote(state: RaftState): void {
 }
 
 /**
- * Starts a round of pre-votes. This node becomes a follower that knows no leader, in the same term
- * and with the same vote, and its election timer restarts. It sends `MsgPreVote` to every other
- * member, with
+ * Asks the other members whether they would vote for this node in the next term (`MsgPreVote`).
+ * That election might never happen, so afterwards this node is a follower with its old term and
+ * vote. It knows no leader, and waits for a new election timeout.
  *
- * - the term that the election would have: its own plus 1;
- * - the index and term of its last entry;
- * - the context of the new round: increase `preVoteRound`, and pass it to `contextOf`.
+ * The round has the next number, so that no earlier answer counts in it. This node agrees with
+ * itself, and campaigns as soon as a majority agrees.
  *
- * The node counts as agreeing with itself, so the only member of a group starts the election at
- * once.
+ * @hint
+ * Call `becomeFollower` with the same term. Increase `preVoteRound`, and start `preVotes` with this
+ * node's id. Send each of the `others` the term plus 1, the index and term of the last entry, and
+ * `contextOf` of the round. Then count, as after an answer: the only member of a group is a
+ * majority already.
  */
 export function startPreVote(state: RaftState): void {
   becomeFollower(state, state.term, 0);
@@ -64,9 +63,14 @@ export function startPreVote(state: RaftState): void {
  * Returns whether the host must drop a message, so that it gets no response and does not change the
  * term. The host calls this before it does anything else with a message.
  *
- * A node ignores vote requests and pre-votes if it leads, or if it has heard from a leader less
- * than `electionTicks` ticks ago. The exception is the vote request of a leader transfer, which has
- * the context `TRANSFER_CONTEXT`, because in that case the leader wants to be replaced.
+ * No election may disturb a working leader, unless that leader has asked for it with a transfer. A
+ * leader counts as working for itself, and for each node that has heard from it less than
+ * `electionTicks` ticks ago. Only requests for a vote or a pre-vote are ever dropped.
+ *
+ * @hint
+ * Check the message's type, then `leader` and `electionElapsed`, and then whether the context is
+ * `TRANSFER_CONTEXT`. A leader needs no case of its own: its `leader` is its own id, and its
+ * `electionElapsed` stays below `electionTicks`.
  */
 export function ignoresCampaign(state: RaftState, message: Message): boolean {
   const asksForVote =
@@ -76,17 +80,16 @@ export function ignoresCampaign(state: RaftState, message: Message): boolean {
 }
 
 /**
- * Compares the term of an incoming message with our own, as lab2a's `checkTerm` does. The host
- * calls it instead of that function.
+ * Compares the term of an incoming message with our own. The host calls it instead of lab2a's
+ * `checkTerm`.
  *
- * If the term of the message belongs to an election that was only asked about, nothing changes
- * here, and the message is always handled. If the sender really is in that term, the message is
- * checked as in lab2a.
+ * A term that was only asked about must depose nobody, so such a message is always handled, and
+ * changes nothing here. If the sender really is in the message's term, lab2a's rules hold.
  *
  * @returns true if the caller should handle the message
  * @hint
  * A pre-vote and a yes carry the term of an election that may never take place. A no carries the
- * voter's real term, so check it like any other message.
+ * voter's real term, so pass it to `checkTerm` like any other message.
  */
 export function checkTermWithPreVote(state: RaftState, message: Message): boolean {
   const { msgType, reject } = message;
@@ -97,14 +100,16 @@ export function checkTermWithPreVote(state: RaftState, message: Message): boolea
 }
 
 /**
- * Answers a pre-vote of any term. This node agrees exactly if the request's term is higher than its
- * own, and the sender's log is at least as up to date as its own (Raft, section 5.4.1).
+ * Answers a pre-vote of any term with a `MsgPreVoteResp`. The answer is yes exactly if the sender's
+ * log deserves a vote (Raft, section 5.4.1) in a term that this node has not reached yet. It
+ * promises nothing, so nothing else changes.
  *
- * The answer is a `MsgPreVoteResp`. A yes has the request's term. A no has `reject` set, and this
- * node's term. Both have the request's context. Nothing else changes.
+ * The sender must be able to tell to which round the answer belongs. A yes names the term that was
+ * asked about, and a no names this node's own.
  *
  * @hint
- * A yes is not a promise, so several nodes can get a yes. The term in a no lets a sender in a lower
+ * Compare the terms, and call `isUpToDate`. Copy the request's context into the answer. Do not look
+ * at `vote` or `members`, and do not restart the timer. The term in a no lets a sender in a lower
  * term catch up, so that it can win later.
  */
 export function handlePreVote(
@@ -117,12 +122,12 @@ export function handlePreVote(
 }
 
 /**
- * Handles the answer to a pre-vote. This node starts an election as soon as a majority of the
- * current members has agreed to its latest question, unless it has heard from a leader since it
- * asked, or lab3a's `mayCampaign` forbids it. Answers can arrive late and twice.
+ * Handles the answer to a pre-vote. This node campaigns as soon as a majority of the current
+ * members has agreed to its latest question, if lab3a allows it to campaign.
  *
- * You need not worry about a leader that came and went: whenever a node forgets its leader,
- * `preVoteRound` increases.
+ * Answers can arrive late and twice. The question is obsolete once this node has heard from a
+ * leader or changed its term, and then no answer may start an election. A node that forgets a
+ * silent leader always gets a new `preVoteRound`.
  *
  * @hint
  * An answer counts only if it is a yes, for the term after the current one, with the context of the
@@ -149,13 +154,15 @@ function maybeCampaign(state: RaftState): void {
 }
 
 /**
- * Handles `MsgTimeoutNow`: the leader transfers its leadership to this node. It starts an election
- * as in lab3a, without a pre-vote. The vote requests of this election, and no other messages, have
- * the context `TRANSFER_CONTEXT`.
+ * Handles `MsgTimeoutNow`: the leader transfers its leadership to this node. lab3a's rules for that
+ * message still hold, and there is no pre-vote.
+ *
+ * The voters still hear from the leader, so they must be able to recognize this election. Its vote
+ * requests, and no other messages, have the context `TRANSFER_CONTEXT`.
  *
  * @hint
- * The others still hear from the leader, and would ignore a pre-vote or an ordinary vote request.
- * Call `handleTimeoutNow`, and set the context of the messages that it has added.
+ * Remember the length of `state.messages`. Call `handleTimeoutNow`, and set the context of the
+ * messages that it has added.
  */
 export function campaignForTransfer(state: RaftState): void {
   const { length } = state.messages;

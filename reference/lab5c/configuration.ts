@@ -23,19 +23,26 @@ export function isVoter({ voters, votersOutgoing }: ConfStateV2, node: number): 
 }
 
 /**
- * Returns all nodes that receive the log, in ascending order: the voters of both configurations,
- * and the learners.
+ * Returns all nodes that receive the log, whether or not they vote, each once and in ascending
+ * order.
+ *
+ * @hint
+ * Join `voters`, `votersOutgoing` and `learners` in a set. The nodes of `learnersNext` are old
+ * voters, so they are in it already.
  */
 export function membersOf({ voters, votersOutgoing, learners }: ConfStateV2): number[] {
   return ascending(new Set([...voters, ...votersOutgoing, ...learners]));
 }
 
 /**
- * Returns whether a majority agrees: more than half of `voters`, and if the configuration is joint,
- * also more than half of `votersOutgoing`. Other nodes do not count.
+ * Returns whether the nodes that agree can decide for the group. They can if they are a majority of
+ * each group of voters that is in force, so that no other nodes can decide differently.
  *
  * @param agrees tells whether one node agrees: for example, whether it has voted for a candidate,
  *   has an entry, or has answered
+ * @hint
+ * Count the nodes of `voters` that agree, and require more than half. Do the same for
+ * `votersOutgoing`, unless it is empty.
  */
 export function hasMajority(
   { voters, votersOutgoing }: ConfStateV2,
@@ -47,30 +54,29 @@ export function hasMajority(
 }
 
 /**
- * Returns the configuration after `change`. The arguments are not modified. There are three kinds
- * of changes, as in etcd's raft:
+ * Returns the configuration after `change`, without modifying the arguments. Every majority before
+ * the change shares a node with every majority after it.
  *
- * - **Leave**: no `changes`, and the transition `Auto`. The old voters stop voting, `learnersNext`
- *   become learners, and `autoLeave` is false.
- * - **Simple**: one entry in `changes`, and the transition `Auto`. It takes effect at once.
- * - **Enter**: all other changes. The current `voters` become `votersOutgoing`, and `changes` apply
- *   in order. `autoLeave` is true unless the transition is `Explicit`.
+ * With the transition `Auto`, one entry in `changes` needs no joint configuration, and no entry
+ * means "leave the joint configuration". Every other change enters one. `autoLeave` is true only in
+ * a joint configuration whose transition was not `Explicit`.
  *
- * In the new configuration, `AddNode` makes its node a voter, `AddLearnerNode` makes it a learner,
- * and `RemoveNode` makes it neither, whatever it was before. No node is a learner while it votes,
- * so a demoted old voter waits in `learnersNext`. A change without effect is not an error.
+ * The last entry of `changes` that names a node decides what that node becomes. An old voter keeps
+ * its vote until the group leaves the joint configuration, and no node is a learner while it votes.
+ * A change without effect is not an error.
  *
  * @throws TypeKVError `ConfChangeRefused`, with the reason as its message, if there is no joint
  *   configuration to leave, if a joint configuration gets any other change, or if `voters` would be
  *   empty
  *
  * @hint
- * Decide the kind first, and refuse what is impossible. For each entry of `changes`, take the node
- * out of `voters`, `learners` and `learnersNext`, and add it to one of them, or to none.
- * `votersOutgoing` stays. Check `voters` at the end.
+ * Decide first whether the change leaves, enters or is simple, and refuse what is impossible. To
+ * leave, move `learnersNext` to `learners`, and clear `votersOutgoing` and `autoLeave`. To enter,
+ * copy `voters` to `votersOutgoing`.
  *
- * A simple change needs no joint configuration: at most one voter differs, so the majorities before
- * and after it have a member in common.
+ * For each entry of `changes`, take the node out of `voters`, `learners` and `learnersNext`, and
+ * add it to one of them, or to none. A demoted node of `votersOutgoing` goes to `learnersNext`.
+ * Check `voters` at the end.
  */
 export function changeConfiguration(
   confState: ConfStateV2,

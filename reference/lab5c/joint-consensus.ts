@@ -20,13 +20,13 @@ import { type ConfState, ConfChangeTransition, ConfChangeV2, EntryType } from '#
 import { changeConfiguration, hasMajority, isVoter, membersOf } from './configuration';
 
 /**
- * Commits the highest index that a majority has, if that entry has the leader's current term (Raft,
- * section 5.4.2). It replaces lab2a's `maybeCommit`: the host calls it after each event of a
- * leader, and lets nothing else move a leader's commit index.
+ * Commits all that lab2a's rule for commits allows (Raft, section 5.4.2), with the majorities of
+ * `state.confState`. It replaces `maybeCommit`: the host calls it after each event of a leader, and
+ * lets nothing else move a leader's commit index.
  *
  * @hint
  * The index is the match of some member. For each match, ask `hasMajority` whether enough nodes
- * have reached it.
+ * have reached it. Commit the highest such index if its entry has the current term.
  */
 export function maybeCommitJoint(state: RaftState): void {
   const { confState, progress, log } = state;
@@ -39,12 +39,13 @@ export function maybeCommitJoint(state: RaftState): void {
 }
 
 /**
- * Decides an election: this candidate becomes the leader if a majority has voted for it, and a
- * follower that knows no leader if a majority is no longer possible. The host calls it after each
- * event of a candidate. `state.votes` has all answers so far, including those of learners.
+ * Ends this candidate's election as soon as its result is certain. A winner leads, and a loser is a
+ * follower that knows no leader. The host calls it after each event of a candidate. `state.votes`
+ * has all answers so far, including those of learners.
  *
  * @hint
- * A majority is still possible as long as the nodes that have not voted no form a majority.
+ * Ask `hasMajority` twice. The candidate has won if the nodes that voted yes are a majority. It can
+ * still win as long as the nodes that have not voted no are one.
  */
 export function countVotesJoint(state: RaftState): void {
   const { confState, votes, term } = state;
@@ -56,9 +57,14 @@ export function countVotesJoint(state: RaftState): void {
 }
 
 /**
- * Returns whether this node may start an election: it is a voter, and it has applied every change
- * that it knows to be committed. It replaces lab3a's `mayCampaign`, and has the same reason: the
- * majorities of two consecutive configurations overlap, but those of others may not.
+ * Returns whether this node may start an election. It replaces lab3a's `mayCampaign`. A node
+ * without a vote must never lead. Nor may a node campaign with a configuration that it knows to be
+ * outdated: the majorities of two consecutive configurations overlap, but those of others may not.
+ * Nothing else delays an election.
+ *
+ * @hint
+ * Ask `isVoter`, and look at the types of the entries between the applied index and the commit
+ * index. There are two types of changes now, and a change can have empty data.
  */
 export function mayCampaignJoint({ config, confState, log }: RaftState): boolean {
   const waiting = entriesBetween(log, log.applied, log.committed);
@@ -70,8 +76,8 @@ export function mayCampaignJoint({ config, confState, log }: RaftState): boolean
 
 /**
  * Appends an `EntryConfChangeV2` to the leader's log, whose data is
- * `ConfChangeV2.encode(change).finish()`. The configuration does not change yet. A refusal appends
- * nothing.
+ * `ConfChangeV2.encode(change).finish()`. The configuration does not change yet. As in lab3a,
+ * `pendingConfIndex` is afterwards the index of this entry. A refusal changes nothing.
  *
  * @returns the index and term of the entry
  * @throws TypeKVError `NotLeader` if this node is not the leader, or is transferring its leadership
@@ -105,13 +111,13 @@ function checkChange({ pendingConfIndex, log, confState }: RaftState, change: Co
 }
 
 /**
- * Applies `change` to `confState`, and updates `members` to match. The host calls it when it
- * applies the entry of `change`, and calls `advance` for the entry afterwards.
+ * Makes the configuration after `change` this node's own, in `confState` and `members`. The host
+ * calls it when it applies the entry of `change`, and calls `advance` for the entry afterwards.
  *
- * A leader treats added and removed members as in lab3a, and keeps the progress of all others. A
- * transfer ends exactly if its target no longer votes. A leader that no longer votes, in either
- * group, sends the members a last heartbeat and becomes a follower that knows no leader (Raft,
- * section 6).
+ * A leader treats added and removed members as in lab3a, and forgets nothing about the others. Only
+ * a voter can lead, or be the target of a transfer (Raft, section 6). So a leader that has lost its
+ * vote ends as a follower that knows no leader, after a last heartbeat has told the members that
+ * the change is committed.
  *
  * @hint
  * On a leader, first delete the progress of former members. Give each new member this progress:
@@ -145,13 +151,13 @@ function changeProgress(state: RaftState): void {
 }
 
 /**
- * Proposes to leave a joint configuration that has `autoLeave`: once, and as soon as the leader can
- * accept a change. A new leader does so if its predecessor could not. The host calls this on a
- * leader after each event.
+ * Makes sure that a joint configuration with `autoLeave` ends, whichever leader has entered it. The
+ * change that leaves it is proposed once, as soon as the leader can accept a change. The host calls
+ * this on a leader after each event, also during a transfer, and expects no error.
  *
  * @hint
- * Do nothing during a transfer, or while `pendingConfIndex` is above the applied index. Otherwise
- * call `proposeConfChangeV2` with no changes and the transition `Auto`.
+ * Do nothing without `autoLeave`, during a transfer, or while `pendingConfIndex` is above the
+ * applied index. Otherwise call `proposeConfChangeV2` with no changes and the transition `Auto`.
  */
 export function maybeLeaveJoint(state: RaftState): void {
   const { confState, transferTarget, pendingConfIndex, log } = state;
@@ -172,9 +178,12 @@ export function saveConfState({ members, confState }: RaftState): ConfState {
 }
 
 /**
- * Sets `confState` and `members` from a snapshot. The host calls it after lab2c has restored this
- * node's log from that snapshot. A snapshot from a node without this part has no `v2`, and then all
- * its `nodes` vote (see `newConfState` in `#kit/raft/conf-state`).
+ * Makes the configuration of a snapshot this node's own, in `confState` and `members`. The host
+ * calls it after lab2c has restored this node's log from that snapshot. A snapshot from a node
+ * without this part has no `v2`, and then all its `nodes` vote.
+ *
+ * @hint
+ * Take `v2`, or else `newConfState(nodes)`. Compute `members` with `membersOf`.
  */
 export function restoreConfState(state: RaftState, { nodes, v2 }: ConfState): void {
   state.confState = v2 ?? newConfState(nodes);
