@@ -55,7 +55,7 @@ test('an earlier test that fails only at a later seed comes before a test whose 
     const fails = runs.at(-1) === failingSeeds[testId];
     const result = {
       kind: 'seeds',
-      runs: runs.map((seed) => ({ seed, events: 1, virtualMs: 1, traceHash: '0'.repeat(16) })),
+      runs: runs.map((seed) => ({ seed, events: 1, virtualMs: 1, cost: 1, traceHash: '0'.repeat(16) })),
       failure: fails ? { verdict: 'violation', property: 'raw api', message: '' } : undefined,
       covered: [],
       output: NO_OUTPUT,

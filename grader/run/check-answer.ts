@@ -54,7 +54,7 @@ function isThrowStop(stop: unknown): boolean {
 function isRun(run: unknown, seed: number): boolean {
   if (!isRecord(run) || run.seed !== seed || !isHash(run.traceHash)) return false;
   if (run.figures !== undefined && !areFigures(run.figures)) return false;
-  return [run.events, run.virtualMs].every(
+  return [run.events, run.virtualMs, run.cost].every(
     (number) => typeof number === 'number' && number >= 0 && Number.isFinite(number),
   );
 }

@@ -10,7 +10,7 @@ test('a seed whose run has no end counts as a seed that was run', () => {
     { firstSeed: 1, seeds: 1, order: 1 },
     {
       kind: 'seeds',
-      runs: [{ seed: 1, events: 3, virtualMs: 1, traceHash: '0'.repeat(16) }],
+      runs: [{ seed: 1, events: 3, virtualMs: 1, cost: 1, traceHash: '0'.repeat(16) }],
       failure: undefined,
       covered: [],
       output: run.output,

@@ -8,6 +8,7 @@ import type { CodeSource, ModuleScope, Moment } from '#harness/simulation/code-s
 import { type RunVariation, ScenarioContext, type Timetable, type UnawaitedCall } from '#harness/scenario/context';
 import { type FailureOrigin, originOf } from '#harness/scenario/failure-origin';
 import type { InputValues } from '#harness/scenario/inputs';
+import { PADDING } from '#harness/scenario/padding';
 import { type Scenario, furtherKindsOf } from '#harness/scenario/scenario';
 import { type SettingValues, drawSettings } from '#harness/scenario/settings';
 import { Trace, type TraceEvent } from '#harness/trace/trace';
@@ -122,8 +123,9 @@ const DEFAULT_NETWORK: NetworkOptions = { latencyMin: 50, latencyMax: 500 };
 const LAST_CALLS = 20;
 
 /** The scenario's event limit. A run that exceeds it ends with the verdict `stuck`. */
-export function maxEventsOf({ maxEvents = 200_000 }: Pick<Scenario, 'maxEvents'>): number {
-  return maxEvents;
+export function maxEventsOf({ maxEvents = 200_000, maxPaddedEvents }: Scenario, settings: SettingValues): number {
+  const isPadded = (settings[PADDING.name] ?? PADDING.default) !== PADDING.default;
+  return isPadded ? (maxPaddedEvents ?? maxEvents) : maxEvents;
 }
 
 /** Runs a scenario once. The result is a function of the scenario, the code and the seed. */
@@ -134,13 +136,14 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     options.watch === undefined && options.variation?.decisions === undefined
       ? undefined
       : new DecidedEvents(options.variation?.decisions ?? []);
+  const settings = options.variation?.settings ?? drawSettings(scenario, options.seed);
   const simulation = new Simulation({
     choices: options.variation?.minimalLatency === true ? withMinimalLatency(seeded) : seeded,
     trace,
     code: options.code,
     linesFrom: options.linesFrom,
     reporting: scenario.reporting,
-    maxEvents: maxEventsOf(scenario),
+    maxEvents: maxEventsOf(scenario, settings),
     maxMilliseconds: scenario.maxMilliseconds ?? 60_000,
     beats: options.beats,
     afterEvent: options.afterEvent,
@@ -148,7 +151,6 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     schedule: decided,
   });
   options.onStart?.((error) => simulation.failWith(error));
-  const settings = options.variation?.settings ?? drawSettings(scenario, options.seed);
   const context: ScenarioContext = new ScenarioContext({
     simulation,
     kinds: scenario.faults,

@@ -44,4 +44,6 @@ export interface Scenario {
   /** The bounds of a run. A longer run is `stuck`. Default: 200,000 events, 60,000 virtual milliseconds. */
   readonly maxEvents?: number;
   readonly maxMilliseconds?: number;
+  /** Replaces `maxEvents` in a run with padding. The other runs then still end an endless loop early. */
+  readonly maxPaddedEvents?: number;
 }

@@ -18,7 +18,7 @@ import { besideOperations, clientsOf, firstOperations, namesOf, ofClients, only,
 export interface ShrinkOptions {
   readonly scenario: Scenario;
   readonly code: CodeSource;
-  /** The run that failed, with its events. */
+  /** The run that failed. Its events are needed if it has tactics, or if it is to be shown when nothing is smaller. */
   readonly run: RunResult;
   /**
    * The shrinking budget, in simulation events. Other work of a candidate run is converted to events. It is not a time,
@@ -130,9 +130,8 @@ const ENDLESS_RUNS_MIN = 4;
  * same way costs that many events, too.
  */
 function isTooLong({ run, scenario, maxEvents }: ShrinkOptions): boolean {
-  return (
-    run.failure?.verdict === 'stuck' && run.events > maxEventsOf(scenario) && run.events * ENDLESS_RUNS_MIN > maxEvents
-  );
+  const isEndless = run.failure?.verdict === 'stuck' && run.events > maxEventsOf(scenario, run.settings);
+  return isEndless && run.events * ENDLESS_RUNS_MIN > maxEvents;
 }
 
 /**

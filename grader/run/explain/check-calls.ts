@@ -6,7 +6,7 @@ import type { TestRun } from '#grader/run/test-run';
 import type { CheckedCalls, ExplainTask } from '#grader/worker/task';
 
 import { omit, optionalAsync } from './omissions';
-import { type PlannedRun, explainTask, isExplainable } from './planned-run';
+import { type PlannedRun, explainTask, isCheap, isExplainable } from './planned-run';
 
 /** Returns `undefined` if the worker gives no answer. */
 export async function checkCalls(
@@ -21,8 +21,7 @@ export async function checkCalls(
 }
 
 /**
- * Checks the unshrunk run of the failing seed, for `TestRun.checked`. This needs no limit of its own, because it keeps
- * no events, and so costs less than the explanation of the same seed.
+ * Checks the unshrunk run of the failing seed, for `TestRun.checked`.
  *
  * @returns `undefined` if the seed cannot be repeated, or if its explanation already has the same clauses
  */
@@ -31,11 +30,12 @@ export async function checkWholeSeed(pool: GradePool, failed: PlannedRun): Promi
   return optionalAsync('contracts', () => checkCalls(pool, explainTask(failed, 0)));
 }
 
-function mayLackClauses({ test, explanation }: TestRun): boolean {
+function mayLackClauses(run: TestRun): boolean {
+  const { test, explanation } = run;
   if (explanation === undefined) return true;
   // The contracts of a scripted test continue after a broken clause, and shrinking removes the calls that show the
-  // other mistakes.
+  // other mistakes. These are only listed, so they are not worth the repetition of a large run.
   const isScripted = test.kind === 'simulated' && test.method === 'scripted';
   const hasContracts = checkedFolders(test.part).length > 0;
-  return explanation.isShrunk === true && isScripted && hasContracts;
+  return explanation.isShrunk === true && isScripted && hasContracts && isCheap(run);
 }

@@ -18,17 +18,28 @@ const SHRINK_EVENTS_MAX = 300_000;
  * Repeats the smallest failing seed. Pass the result to `TestRun.addConfirmation`.
  *
  * @param effort concerns only the explanation. The confirmation is the same
+ * @param share the part of the budget for shrinking that this failure gets. Default: all of it
  */
-export async function confirmFailure(pool: GradePool, failed: PlannedRun, effort: Effort): Promise<Confirmation> {
+export async function confirmFailure(
+  pool: GradePool,
+  failed: PlannedRun,
+  effort: Effort,
+  share = 1,
+): Promise<Confirmation> {
   const { budget } = failed.run;
   const usedBefore = budget.usedSeconds;
-  const repetition = await optionalAsync('confirmation', () => repeatSeed(pool, failed, effort));
+  const repetition = await optionalAsync('confirmation', () => repeatSeed(pool, failed, effort, share));
   return { repetition, cpuSeconds: budget.usedSeconds - usedBefore };
 }
 
-async function repeatSeed(pool: GradePool, failed: PlannedRun, effort: Effort): Promise<Repetition | undefined> {
+async function repeatSeed(
+  pool: GradePool,
+  failed: PlannedRun,
+  effort: Effort,
+  share: number,
+): Promise<Repetition | undefined> {
   const { run } = failed;
-  const task = explainTask(failed, effort === 'full' ? SHRINK_EVENTS_MAX : 0);
+  const task = explainTask(failed, effort === 'full' ? Math.floor(share * SHRINK_EVENTS_MAX) : 0);
   const result = await runApart(pool, { ...task, effort }, run);
   if (result === undefined) return undefined;
 

@@ -6,14 +6,8 @@ import type { Effort } from '#grader/worker/task';
 import { checkWholeSeed } from './check-calls';
 import { confirmFailure } from './confirm';
 import { inOrderOfWork } from './order-of-work';
-import { type PlannedRun, isExplainable, needsConfirmation } from './planned-run';
+import { type PlannedRun, isCheap, isExplainable, needsConfirmation } from './planned-run';
 import { type FailureOfTest, groupByReason } from './reasons';
-
-/**
- * A longer run gets a report only if it is shrunk. Keeping its events costs several times as much as the run itself,
- * and a report could show only some of them. The trace hash does not depend on whether events are kept.
- */
-const BRIEF_EVENTS_MAX = 10_000;
 
 export interface ExplainOptions {
   readonly course: Course;
@@ -26,6 +20,9 @@ export interface ExplainOptions {
 /**
  * Confirms all failures, and shrinks the first one of each part. The others are explained briefly, because one bug
  * usually fails many tests. No verdict depends on this choice: a shrunk run violates the same property.
+ *
+ * The failures of the first failing part are on the screen, so each has the whole budget for shrinking. Those of all
+ * later parts share a second one. So a bug that fails every part does not multiply the work.
  */
 export async function explainFailures(
   pool: GradePool,
@@ -36,12 +33,14 @@ export async function explainFailures(
   let waiting = groupByReason(explainable, failureOf, course).flatMap(explained);
   while (waiting.length > 0) {
     const shrunk = shrinksAll ? waiting : shownFirst(runs, course);
+    const later = shrinksAll ? [] : shrunk.filter(({ run }) => run.test.part !== shrunk[0]!.run.test.part);
     let left = waiting.length;
     onProgress(left);
     const confirm = async (failure: PlannedRun): Promise<void> => {
       const { run } = failure;
       const effort = shrunk.includes(failure) ? 'full' : reducedEffort(run);
-      run.addConfirmation(await confirmFailure(pool, failure, effort));
+      const share = later.includes(failure) ? 1 / later.length : 1;
+      run.addConfirmation(await confirmFailure(pool, failure, effort, share));
       if (run.explanation !== undefined) run.checked ??= await checkWholeSeed(pool, failure);
       onProgress(--left);
     };
@@ -53,11 +52,13 @@ export async function explainFailures(
   }
 }
 
-/** The effort for a failure that is not shown first. */
+/**
+ * The effort for a failure that is not shown first. An expensive run gets no report, because keeping its events costs
+ * several times as much as the run itself. The trace hash does not depend on whether events are kept.
+ */
 function reducedEffort(run: TestRun): Effort {
-  const { events } = run.runOf(run.smallestFailure!.seed)!;
   // A student cannot run a hidden test again to get its report.
-  return events > BRIEF_EVENTS_MAX && run.test.origin?.isHidden !== true ? 'clause' : 'brief';
+  return isCheap(run) || run.test.origin?.isHidden === true ? 'brief' : 'clause';
 }
 
 /** The failed tests, in the order in which a grade shows them. */

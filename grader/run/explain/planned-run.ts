@@ -3,6 +3,7 @@ import type { Course } from '#grader/catalogue/course';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestRun } from '#grader/run/test-run';
 import type { ExplainTask, PartFolders } from '#grader/worker/task';
+import { STEP_COST } from '#harness/simulation/milestones';
 
 /** A finished test run, together with its plan. */
 export interface PlannedRun {
@@ -34,6 +35,14 @@ export function isExplainable(run: TestRun): boolean {
   if (smallest === undefined || run.test.kind === 'real' || WITHOUT_RUN.has(smallest.failure.property)) return false;
   // If the worker died, the run has no result to show.
   return run.runOf(smallest.seed) !== undefined;
+}
+
+/** The work of 10,000 events, or of a few events with very large inputs. */
+const CHEAP_COST_MAX = 10_000 * STEP_COST;
+
+/** Whether the failing run of an explainable test is cheap enough for the repetitions that a reader can do without. */
+export function isCheap(run: TestRun): boolean {
+  return run.runOf(run.smallestFailure!.seed)!.cost <= CHEAP_COST_MAX;
 }
 
 /**

@@ -18,10 +18,10 @@ const STRIDE = 7;
  */
 const CHANGES_BETWEEN = 24;
 /**
- * The reference's scans span about 30 batches. The writer stops after this many, because its large batches would keep
+ * The reference's scans span about 25 batches. The writer stops after this many, because its large batches would keep
  * the run busy for minutes if a scan never ends.
  */
-const BATCHES_MAX = 300;
+const BATCHES_MAX = 60;
 
 /**
  * A writer updates the same keys in batch after batch. Concurrent scans of all keys each span many of these batches.

@@ -58,7 +58,7 @@ export const ownRecord = gradedTest('lab4a', 'own-record', {
   title: "currentWrite returns only the transaction's own record. The record can have any kind",
   points: 3,
   settings: [PADDING, EXTREME_KEYS, ALL_FIELDS],
-  maxEvents: PADDED_EVENTS_MAX,
+  maxPaddedEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-record-of-the-transaction',

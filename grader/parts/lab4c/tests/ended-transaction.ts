@@ -61,7 +61,7 @@ export const endedTransaction = gradedTest('lab4c', 'ended-transaction', {
   title: 'After a commit or a rollback, a status check reports that outcome and changes nothing',
   points: 2,
   settings: [...DATA_SETTINGS, CLUSTER_INPUTS, PADDING],
-  maxEvents: PADDED_EVENTS_MAX,
+  maxPaddedEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'the-status-of-a-transaction',

@@ -23,7 +23,7 @@ export const expiredLock = gradedTest('lab4c', 'expired-lock', {
   title: 'A status check rolls back a transaction whose primary lock has expired. The lock stays until it expires',
   points: 2,
   settings: [TIMESTAMP_OFFSET, TTL_UNIT, ALL_FIELDS, PADDING],
-  maxEvents: PADDED_EVENTS_MAX,
+  maxPaddedEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'expired-locks',

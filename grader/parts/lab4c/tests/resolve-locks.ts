@@ -73,7 +73,7 @@ export const resolveLocks = gradedTest('lab4c', 'resolve-locks', {
     'Other transactions keep their locks',
   points: 2,
   settings: [EXTREME_KEYS, ALL_FIELDS, PADDING, CLUSTER_INPUTS],
-  maxEvents: PADDED_EVENTS_MAX,
+  maxPaddedEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'resolving-locks',

@@ -29,7 +29,7 @@ export const resolveMeanwhile = gradedTest('lab4c', 'resolve-meanwhile', {
   title: 'kvResolveLock does not change a key that another request has just resolved. A new lock on that key stays',
   points: 2,
   settings: [paddingUpTo(RESOLVED_LOCKS)],
-  maxEvents: PADDED_EVENTS_MAX,
+  maxPaddedEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'between-reading-and-latching',

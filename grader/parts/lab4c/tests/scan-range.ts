@@ -25,7 +25,7 @@ export const scanRange = gradedTest('lab4c', 'scan-range', {
   title: 'A scan begins at the start key and returns keys in ascending order, until it reaches the limit',
   points: 2,
   settings: [EXTREME_KEYS, PADDING],
-  maxEvents: PADDED_EVENTS_MAX,
+  maxPaddedEvents: PADDED_EVENTS_MAX,
   recordsName: true,
   references: percolator('section 2.2'),
   docsAnchor: 'keys-of-a-scan',
