@@ -6,6 +6,7 @@ import { EXIT } from '#cli/exit-codes';
 import { injectMutant } from '#grader/mutants/inject-mutant';
 import { type Mutant, findMutants } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
+import { SPIN_CPU_SECONDS } from '#harness/workers/pool/protocol';
 import { assert } from '#kit/assert';
 import { COURSE_PARTS } from '#kit/parts';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
@@ -16,6 +17,7 @@ import { TICKS_PER_SECOND, sampleTree } from './process-tree';
 export interface FailingGrade {
   /** The id of the mutant. */
   readonly id: string;
+  /** Without `GradedBug.freeSeconds`. */
   readonly failingSeconds: number;
   /** The same part, graded with the reference. */
   readonly passingSeconds: number;
@@ -48,6 +50,44 @@ export function chooseMutants(
   );
 }
 
+interface GradedBug extends Pick<Mutant, 'id' | 'edits'> {
+  readonly part: string;
+  /** A test that the bug fails. It is graded first, to fill the caches. */
+  readonly test: string;
+  /** The time that finds an endless loop first. No explanation can save it, so it does not count. Default: 0. */
+  readonly freeSeconds?: number;
+}
+
+const IN_SCAN = { path: 'reference/lab1/raw-api.ts', after: '    const entry = await iterator.next();' };
+const IN_APPLY = {
+  path: 'reference/lab2b/apply.ts',
+  after: '  if (batch.length > 0) await engine.write(batch, { sync: false });',
+};
+
+function addLine({ path, after }: typeof IN_SCAN, line: string): Mutant['edits'] {
+  return [{ path, lines: [` ${after}`, `+${line}`] }];
+}
+
+const LAB1 = { part: 'lab1', test: 'scan-bounds' };
+const LAB2B = { part: 'lab2b', test: 'basic-requests' };
+
+/** The bugs with which runs do not end. A sample of the zoo rarely has one. */
+export const ENDLESS_BUGS: readonly GradedBug[] = [
+  { id: 'lab1/hang', ...LAB1, edits: addLine(IN_SCAN, 'await new Promise(() => {});') },
+  { id: 'lab2b/hang', ...LAB2B, edits: addLine(IN_APPLY, 'if (batch.length > 0) await new Promise(() => {});') },
+  {
+    id: 'lab1/loop-that-reads',
+    ...LAB1,
+    edits: addLine(IN_SCAN, "while (entry !== undefined) await reader.get('default', entry.key);"),
+  },
+  {
+    id: 'lab2b/loop-without-pause',
+    ...LAB2B,
+    edits: addLine(IN_APPLY, 'while (batch.length > 0);'),
+    freeSeconds: SPIN_CPU_SECONDS,
+  },
+];
+
 /** One run of the benchmark. Its solutions and reports are in a temporary folder, which `cleanUp` removes. */
 export class FailingGradesBench {
   private readonly folder = makeTemporaryFolder('typekv-bench-');
@@ -58,14 +98,16 @@ export class FailingGradesBench {
   async run(count: number, measured: (grade: FailingGrade) => void): Promise<readonly FailingGrade[]> {
     const passing = new Map<string, number>();
     const grades: FailingGrade[] = [];
-    for (const { mutant, part } of chooseMutants(count)) {
+    const chosen = chooseMutants(count).map(({ mutant, part }) => ({ ...mutant, part, test: mutant.kill!.test }));
+    const bugs: readonly GradedBug[] = [...chosen, ...ENDLESS_BUGS];
+    for (const { part, test, freeSeconds = 0, ...mutant } of bugs) {
       if (!passing.has(part)) {
         // A student has graded before, so the caches of the compilers and the results of earlier parts exist.
-        await this.grade(mutant, [part, '--test', mutant.kill!.test]);
+        await this.grade(mutant, [part, '--test', test]);
         passing.set(part, await this.grade({ id: part, edits: [] }, [part, '--fresh']));
       }
       // The mutant changes the part, so all its tests run again.
-      const failingSeconds = await this.grade(mutant, [part]);
+      const failingSeconds = (await this.grade(mutant, [part])) - freeSeconds;
       grades.push({ id: mutant.id, failingSeconds, passingSeconds: passing.get(part)! });
       measured(grades.at(-1)!);
     }

@@ -147,7 +147,7 @@ export class CheckedSolution {
       },
       started: (offset) => this.monitor.started(file, offset),
     } satisfies Hooks);
-    const body = instrument(code, Object.keys(contracts), this.options);
+    const body = instrument(code, Object.keys(contracts), { ...this.options, recordsWaits: true });
     const { run } = wrapModule({
       file,
       isAssumed,

@@ -22,6 +22,8 @@ export interface Hooks {
 export interface InstrumentOptions {
   /** Whether to find the `SolutionCall` that breaks a clause. Default: false. */
   readonly countsCalls?: boolean;
+  /** Whether the code also calls the `WaitHooks`. Default: false. */
+  readonly recordsWaits?: boolean;
 }
 
 /** The call of `Hooks.started` in the text of the function at `offset`. */
@@ -32,19 +34,19 @@ export function startHook(offset: number): string {
 /**
  * Objects of the given code are frozen, and it compares some of them by identity. So they cannot be patched or replaced
  * to see the calls of their methods. Instead, each member expression of the solution passes through `Hooks.member`.
- * The result also needs `WAIT_HOOKS`.
  *
  * @param code the result of `toJavaScript`
  * @param names the functions that have a contract
  */
-export function instrument(code: string, names: readonly string[], { countsCalls }: InstrumentOptions = {}): string {
+export function instrument(code: string, names: readonly string[], options: InstrumentOptions = {}): string {
+  const { countsCalls, recordsWaits = false } = options;
   const program = parse(code, { ecmaVersion: 'latest', locations: true });
   const insertions: Insertion[] = [];
   const constants = new Map(names.flatMap((name) => initializerOf(program, name) ?? []));
-  const ofWaits = findWaitWrappers(program);
+  const ofWaits = recordsWaits ? findWaitWrappers(program) : undefined;
   const visit = (node: AnyNode, parent: AnyNode): void => {
     const own = constants.has(node) ? checkedHook(constants.get(node)!) : memberHook(node, parent);
-    const wrappers = [own, ofWaits.get(node)].filter((wrapper) => wrapper !== undefined);
+    const wrappers = [own, ofWaits?.get(node)].filter((wrapper) => wrapper !== undefined);
     const isCounted = countsCalls === true && isFunction(parent) && parent.body === node;
     const isBlock = node.type === 'BlockStatement';
     if (isCounted && isBlock) insertions.push({ at: node.start + 1, text: `${startHook(parent.start)};` });

@@ -65,12 +65,13 @@ function suspectsByKind(waits: PendingWaits, isCurrent: (site: Site) => boolean,
 
 /** Of several lines, it chooses the one that has begun to wait last, because the others may be waiting for it. */
 function chooseSuspect(suspects: readonly Suspect[], { isIdle, virtualMs }: EndedRun): LineClue {
-  const byLine = Map.groupBy(suspects, ({ place }) => printPlace(place()));
-  const { place, what, moment } = [...byLine.values()].at(-1)![0]!;
+  const lines = suspects.map(({ place }) => printPlace(place()));
+  const different = [...new Set(lines)];
+  const { place, what, moment } = suspects[lines.indexOf(different.at(-1)!)]!;
   const claim = isIdle
     ? `This line waits forever for ${what()}.`
     : `This line has waited ${Math.round(virtualMs - moment.atMs)} ms for ${what()}.`;
-  return { kind: isIdle && byLine.size === 1 ? 'fact' : 'guess', claim, place: place() };
+  return { kind: isIdle && different.length === 1 ? 'fact' : 'guess', claim, place: place() };
 }
 
 function describePromise(own: OwnPromise, awaitedAt: Place): string {

@@ -34,6 +34,12 @@ export interface GivenWait {
 
 type Settle = (value: unknown) => void;
 
+interface Resolvers {
+  readonly promise: Promise<unknown>;
+  readonly resolve: Settle;
+  readonly reject: Settle;
+}
+
 /** The waits of one run. Both collections have the oldest first. */
 export class PendingWaits {
   readonly awaits = new Set<PendingAwait>();
@@ -78,8 +84,9 @@ export class PendingWaits {
 
   /** Watches the calls of the resolvers. A reaction of the promise would hide that nothing handles its rejection. */
   private promiseClass(own: OwnPromise): unknown {
-    const withResolvers = (): { promise: Promise<unknown>; resolve: Settle; reject: Settle } => {
-      const { promise, resolve, reject } = Promise.withResolvers<unknown>();
+    const withResolvers = (): Resolvers => {
+      let resolvers!: readonly [Settle, Settle];
+      const promise = new Promise<unknown>((...both) => (resolvers = both));
       this.unresolved.set(promise, own);
       const watched =
         (settle: Settle): Settle =>
@@ -87,7 +94,7 @@ export class PendingWaits {
           this.unresolved.delete(promise);
           settle(value);
         };
-      return { promise, resolve: watched(resolve), reject: watched(reject) };
+      return { promise, resolve: watched(resolvers[0]), reject: watched(resolvers[1]) };
     };
     function construct(executor: (resolve: Settle, reject: Settle) => void): Promise<unknown> {
       if (typeof executor !== 'function') return new Promise(executor);

@@ -22,7 +22,8 @@ afterAll(() => {
 test('at least 95 % of the hangs that fail a test are marked, and none is marked elsewhere as certain', async () => {
   const hangs = injectHangs(readSources(join(PROJECT_ROOT, 'reference')));
   const options = { pool, folder, solution: 'reference', isZoo: false };
-  const results: HangResult[] = await Array.fromAsync(measureExplanations(hangs, explainHang, options));
+  const results: HangResult[] = [];
+  for await (const result of measureExplanations(hangs, explainHang, options)) results.push(result);
   const failed = results.filter(({ outcome }) => outcome !== 'passes');
   const missed = failed.filter(({ outcome }) => outcome !== 'there');
   expect(failed.length).toBeGreaterThan(0.9 * hangs.length);
