@@ -1,5 +1,5 @@
 import type { ScenarioContext } from '#harness/scenario/context';
-import { runScenario } from '#harness/scenario/run-scenario';
+import { maxEventsOf, runScenario } from '#harness/scenario/run-scenario';
 import { runStores } from '#harness/simulation/testing/run-stores';
 import { violation } from '#harness/verdict/verdict';
 import { NotImplemented } from '#kit/errors';
@@ -20,6 +20,12 @@ test('a stub that was called explains a failure, also if the error of the stub h
     property: 'not implemented',
     message: 'not implemented yet: lab1: stop',
   });
+});
+
+test('only a run with padding has the higher limit of events', () => {
+  const limits = { maxEvents: 10, maxPaddedEvents: 50 };
+  const settings: Record<string, number>[] = [{}, { padding: 0 }, { padding: 3 }];
+  expect(settings.map((drawn) => maxEventsOf(limits, drawn))).toEqual([10, 10, 50]);
 });
 
 test('a stub whose error is expected is no failure', async () => {

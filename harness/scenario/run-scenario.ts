@@ -123,7 +123,8 @@ const DEFAULT_NETWORK: NetworkOptions = { latencyMin: 50, latencyMax: 500 };
 const LAST_CALLS = 20;
 
 /** The scenario's event limit. A run that exceeds it ends with the verdict `stuck`. */
-export function maxEventsOf({ maxEvents = 200_000, maxPaddedEvents }: Scenario, settings: SettingValues): number {
+export function maxEventsOf(limits: Pick<Scenario, 'maxEvents' | 'maxPaddedEvents'>, settings: SettingValues): number {
+  const { maxEvents = 200_000, maxPaddedEvents } = limits;
   const isPadded = (settings[PADDING.name] ?? PADDING.default) !== PADDING.default;
   return isPadded ? (maxPaddedEvents ?? maxEvents) : maxEvents;
 }

@@ -30,8 +30,11 @@ async function grade(
 ): Promise<readonly TestRun[]> {
   const { parts, tests } = select({ parts: ['lab1'], test, seeds: 2 }, EDITION);
   const folders = foldersFor({ name: 'labs', folder: solution.folder }, parts, new Set());
-  const watched = { submit: pool.submit.bind(pool), runFresh: pool.runFresh.bind(pool), runApart, close() {} };
-  return runTests(watched, folders, tests, { course: EDITION, ...options });
+  return runTests(watchedPool(runApart), folders, tests, { course: EDITION, ...options });
+}
+
+function watchedPool(runApart: GradePool['runApart']): GradePool {
+  return { submit: pool.submit.bind(pool), runFresh: pool.runFresh.bind(pool), runApart, close() {} };
 }
 
 test('every failure is confirmed and has its clause, but only the first one is shrunk', async () => {
@@ -90,6 +93,33 @@ test('the first failure of each part is shrunk', async () => {
     ['lab1', true, 'full'],
     ['lab1', true, 'brief'],
     ['lab4b', true, 'full'],
+  ]);
+});
+
+test('the first failing part has the whole budget for shrinking, and the later parts share a second one', async () => {
+  const { folder, discard } = withReplacements([['lab4a/mvcc.ts', 'return decodeLock(lock);', 'return undefined;']]);
+  const test = ['lab4a/locks', 'lab4b/get-locked', 'lab4c/expired-lock'];
+  const { parts, tests } = select({ parts: ['lab4'], test, seeds: 1 }, EDITION);
+  const budgets: number[] = [];
+  const watched = watchedPool((task, budget) => {
+    if (task.kind === 'explain') budgets.push(task.maxEvents);
+    return pool.runApart(task, budget);
+  });
+  const folders = foldersFor({ name: 'labs', folder }, parts, new Set());
+  await runTests(watched, folders, tests, { course: EDITION }).finally(discard);
+  expect(budgets.map((budget) => budget / budgets[0]!)).toEqual([1, 0.5, 0.5]);
+});
+
+test('a run with few events but much work gets no report, unless it is shown first', async () => {
+  const { folder, discard } = withReplacements([
+    ['lab1/raw-api.ts', 'const entry = await iterator.next();', 'const entry = await new Promise(() => {});'],
+  ]);
+  const { parts, tests } = select({ parts: ['lab1'], test: ['scan-bounds', 'scan-is-one-moment'], seeds: 1 }, EDITION);
+  const folders = foldersFor({ name: 'labs', folder }, parts, new Set());
+  const runs = await runTests(pool, folders, tests, { course: EDITION }).finally(discard);
+  expect(runs.map((run) => [run.effort, run.summary().events < 1_000])).toEqual([
+    ['full', true],
+    ['clause', true],
   ]);
 });
 
