@@ -32,7 +32,7 @@ import type { GradePool } from '#grader/run/make-pool';
 import { type GradeOptions, choosesRuns } from '#grader/run/plan/grade-options';
 import type { Selection } from '#grader/run/plan/plan';
 import { type Solution, foldersFor } from '#grader/run/plan/solution';
-import type { CostAdvice, GradeResults } from '#grader/run/results';
+import type { GradeResults, PartCosts } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
 import { SavedGrades } from '#grader/run/saved-grades';
 import type { TestRun } from '#grader/run/test-run';
@@ -100,7 +100,7 @@ export class Grading {
   private readonly known: KnownResults;
   /** Missing under a debugger, which would stop in its run, too. */
   private readonly witness: Witness | undefined;
-  private costs: ReadonlyMap<string, CostAdvice> | undefined;
+  private costs: ReadonlyMap<string, PartCosts> | undefined;
   private state: 'running' | 'complete' | 'interrupted' = 'running';
   private hasSpun = false;
   /** Ends the wait for the tests. */

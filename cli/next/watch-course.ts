@@ -133,9 +133,9 @@ class CourseWatch implements RoundListener {
     const isPartial = this.options.text !== undefined;
     if (part === undefined || isPartial || !this.walk.isBeyond(part)) return;
     if (hasSyntaxError(this.screen.syntaxError ?? this.screen.failing)) return;
-    const advice = await round.measure(part);
+    const costs = await round.measure(part);
     this.unmeasured = undefined;
-    if (advice !== undefined) this.update({ costs: { part: part.name, advice } });
+    if (costs !== undefined) this.update({ costs: { part: part.name, ...costs } });
   }
 
   get markedTest(): string | undefined {

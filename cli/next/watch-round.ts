@@ -31,7 +31,7 @@ import type { GradePool } from '#grader/run/make-pool';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
-import type { CostAdvice, TestResult } from '#grader/run/results';
+import type { PartCosts, TestResult } from '#grader/run/results';
 import type { TestRun } from '#grader/run/test-run';
 import { tryTypeCheck } from '#grader/run/type-check';
 import { Witness, hasWitness } from '#grader/run/witness';
@@ -142,14 +142,14 @@ export class WatchRound {
     if (earlier !== undefined) await this.showFailure(earlier, undefined);
   }
 
-  /** The advice about the costs of a part that passes, if there is any. */
-  async measure(part: CoursePart): Promise<CostAdvice | undefined> {
+  /** The gains of a part that passes and the advice about its costs, if there are any. */
+  async measure(part: CoursePart): Promise<PartCosts | undefined> {
     const { pool, watched: code } = this;
     const { remembered } = this.search;
     const folders = foldersFor(code.solution, [part], code.assumed);
-    const advice = await measureCosts([part.name], { pool, folders, code, known: remembered, cache: remembered });
+    const costs = await measureCosts([part.name], { pool, folders, code, known: remembered, cache: remembered });
     this.throwIfEnded();
-    return advice.get(part.name);
+    return costs.get(part.name);
   }
 
   private async showFailure(task: Task, completed: Task | undefined): Promise<void> {

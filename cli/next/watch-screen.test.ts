@@ -108,7 +108,7 @@ test.each(SIZES)('a terminal of $rows rows and $width columns shows the verdict,
 test('advice about costs fits below a long failure in 24 rows, and the key m shows it in fewer', () => {
   const growth = { unrelated: 'other keys', from: 23 };
   const about = { function: 'rawScan', work: 'a scan', unit: 'records read', docs: 'docs/lab1.md#scans' } as const;
-  const costs = { part: 'lab1', advice: { ...about, value: 221, reference: 1, growth } };
+  const costs = { part: 'lab1', costs: { ...about, value: 221, reference: 1, growth } };
   const screen = { ...failing({ clause: CLAUSE }), completed: tasks[0], costs };
   const { text, rows } = print(screen, { rows: 24 });
   expect(rows).toBeLessThanOrEqual(24);

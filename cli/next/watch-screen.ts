@@ -12,7 +12,7 @@ import { printCostsOfPart } from '#grader/output/print-costs';
 import { printPlainFailure } from '#grader/output/print-reasons';
 import { printFindings } from '#grader/output/print-results';
 import type { TextStyle } from '#grader/output/terminal';
-import type { CostAdvice } from '#grader/run/results';
+import type { PartCosts } from '#grader/run/results';
 import { wrap, wrapCell } from '#harness/report/text/wrap';
 import { quantity } from '#kit/quantity';
 import { visibleText, visibleTexts } from '#kit/visible-text';
@@ -46,8 +46,8 @@ export interface Screen {
   readonly next?: NextTest | undefined;
   /** The task that the last save has completed. */
   readonly completed?: Task | undefined;
-  /** The advice about the costs of the part that the student has just finished. */
-  readonly costs?: { readonly part: string; readonly advice: CostAdvice } | undefined;
+  /** The gains of the part that the student has just finished, and the advice about its costs. */
+  readonly costs?: (PartCosts & { readonly part: string }) | undefined;
   /** Says that the last save has corrected a mistake, although its test still fails. */
   readonly correction?: string | undefined;
   /** Is shown if no task fails: the end of the course, or why nothing could be graded. */
@@ -191,7 +191,7 @@ function printDone({ completed, correction }: Screen, { colors, columns }: Style
 }
 
 function printCosts({ costs }: Screen, { course, columns }: Style): string[] {
-  return costs === undefined ? [] : printCostsOfPart(costs.part, costs.advice, course, columns);
+  return costs === undefined ? [] : printCostsOfPart(costs, course, columns);
 }
 
 function printDeleted({ failing, hasEnded }: Screen, { columns, withoutKeys }: Style): string[] {

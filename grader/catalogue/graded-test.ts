@@ -68,6 +68,8 @@ export interface SimulatedTest extends About, Scenario {
   readonly coverageOfParts?: Readonly<Record<string, readonly string[]>>;
   /** Whether the test is written with `typekv/lab`. Default: false. */
   readonly usesLabApi?: boolean;
+  /** Whether each store gets its own instances even of the modules that have no state. Default: false. */
+  readonly sharesNoModules?: boolean;
 }
 
 /** A test on real sockets and clocks: it has no seed and no trace hash. */

@@ -40,8 +40,8 @@ test.each([0, 1])('a cost with an infinite factor gets no advice if that of the 
   expect(findAdvice(unlimited, reads(50, 5_000), reads(cost, cost))).toBeUndefined();
 });
 
-test('each part of labs 1 to 4 has workloads, and no other part', () => {
-  const parts = EDITION.parts.filter(({ lab }) => ['lab1', 'lab2', 'lab3', 'lab4'].includes(lab));
+test('each part of labs 1 to 6 has workloads, and no other part', () => {
+  const parts = EDITION.parts.filter(({ lab }) => /^lab[1-6]$/.test(lab));
   expect([...new Set(WORKLOADS.map(({ test }) => test.part))]).toEqual(parts.map(({ name }) => name));
 });
 

@@ -1,8 +1,8 @@
 import { REFERENCE_FIGURES } from '#grader/catalogue/reference-figures';
-import type { CostAdvice } from '#grader/run/results';
+import type { CostAdvice, Gain } from '#grader/run/results';
 import type { FigureValues } from '#harness/scenario/run-scenario';
 
-import { type CostUnit, TOLERANCES, type Tolerance, UNITS, figureName } from './units';
+import { type CostUnit, HOLDER_PREFIX, TOLERANCES, type Tolerance, UNITS, figureName } from './units';
 import type { Workload } from './workload';
 
 /** Returns advice about the first cost of a workload that is too high, if there is one. */
@@ -12,6 +12,15 @@ export function findAdvice(
   reference: FigureValues = REFERENCE_FIGURES[workload.test.id] ?? {},
 ): CostAdvice | undefined {
   return UNITS.map((unit) => compare(workload, unit, figures, reference)).find((advice) => advice !== undefined);
+}
+
+/** Returns the cost with which a workload shows the gain of its part, if it has one. */
+export function findGain({ gain, test }: Workload, figures: FigureValues): Gain | undefined {
+  if (gain === undefined) return undefined;
+  const { unit, what, baseline } = gain;
+  const name = figureName(unit, 'little');
+  const other = baseline === undefined ? REFERENCE_FIGURES[test.id]?.[name] : figures[figureName(unit, 'baseline')];
+  return { what, value: figures[name] ?? 0, baseline: baseline?.name ?? "the reference's", baselineValue: other ?? 0 };
 }
 
 function compare(
@@ -37,7 +46,12 @@ function compare(
   if (unrelated !== undefined && exceeds(growth, tolerance) && exceeds(much, { ...tolerance, factor: GROWN_FACTOR }))
     return { ...about, ...much, growth: { unrelated, from: little.value }, docs };
   const high = [little, much].find((pair) => exceeds(pair, tolerance));
-  return high && { ...about, ...high, docs };
+  return high && { ...about, ...high, ...findHolder(figures), docs };
+}
+
+function findHolder(figures: FigureValues): Pick<CostAdvice, 'holder'> {
+  const name = Object.keys(figures).find((each) => each.startsWith(HOLDER_PREFIX));
+  return name === undefined ? {} : { holder: name.slice(HOLDER_PREFIX.length) };
 }
 
 /** A cost that grows deserves advice sooner than a constant one, because real data are much larger than ours. */

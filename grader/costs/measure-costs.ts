@@ -7,12 +7,12 @@ import { omit, optionalAsync } from '#grader/run/explain/omissions';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import type { GradePool } from '#grader/run/make-pool';
 import type { PlannedTest, Selection } from '#grader/run/plan/plan';
-import type { CostAdvice, TestResult } from '#grader/run/results';
+import type { PartCosts, TestResult } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import type { PartFolders } from '#grader/worker/task';
 
-import { findAdvice } from './advice';
+import { findAdvice, findGain } from './advice';
 
 export interface MeasureOptions {
   readonly pool: GradePool;
@@ -49,19 +49,19 @@ export function findPassedParts(
  * Runs the workloads of the parts, and compares their costs with the reference's. A workload that fails, crashes or
  * uses up the budget gives no advice, and has no other effect.
  *
- * @returns the advice of each part that has some
+ * @returns the advice and the gains of each part that has some
  */
 export async function measureCosts(
   parts: readonly string[],
   options: MeasureOptions,
-): Promise<ReadonlyMap<string, CostAdvice>> {
+): Promise<ReadonlyMap<string, PartCosts>> {
   return (await optionalAsync('costs', () => measure(parts, options))) ?? new Map();
 }
 
 async function measure(
   parts: readonly string[],
   { pool, folders, code, known, cache }: MeasureOptions,
-): Promise<ReadonlyMap<string, CostAdvice>> {
+): Promise<ReadonlyMap<string, PartCosts>> {
   const { course } = code;
   const plans = planWorkloads(parts, course);
   const remembered = plans.flatMap((plan) => known?.of(plan) ?? []);
@@ -75,17 +75,17 @@ async function measure(
   }
   if (waiting.length > 0) cache?.save(waiting, measured);
   const results = [...remembered, ...measured];
-  return new Map(
-    parts.flatMap((part) => {
-      const [first] = listAdvice(part, results, course);
-      return first === undefined ? [] : [[part, first] as const];
-    }),
-  );
+  const found = parts.map((part) => [part, summarize(part, results, course)] as const);
+  return new Map(found.filter(([, { costs, gains }]) => costs !== undefined || gains !== undefined));
 }
 
-function listAdvice(name: string, results: readonly TestResult[], course: Course): readonly CostAdvice[] {
-  return workloadsOf({ name }, course).flatMap((workload) => {
+/** Only the first workload that costs too much gives advice. */
+function summarize(name: string, results: readonly TestResult[], course: Course): PartCosts {
+  const measured = workloadsOf({ name }, course).flatMap((workload) => {
     const result = results.find(({ id }) => id === workload.test.id);
-    return (result?.verdict === 'pass' && findAdvice(workload, result.figures ?? {})) || [];
+    return result?.verdict === 'pass' ? [{ workload, figures: result.figures ?? {} }] : [];
   });
+  const [costs] = measured.flatMap(({ workload, figures }) => findAdvice(workload, figures) ?? []);
+  const gains = measured.flatMap(({ workload, figures }) => findGain(workload, figures) ?? []);
+  return { ...(costs && { costs }), ...(gains.length > 0 && { gains }) };
 }

@@ -12,6 +12,7 @@ export interface Tolerance {
 export const TOLERANCES = {
   'requests at once': { factor: 3, margin: 1 },
   'waits for other requests': { factor: 2, margin: 1 },
+  elections: { factor: 2, margin: 2 },
   syncs: { factor: 2, margin: 1 },
   'snapshots sent': { factor: 2, margin: 1 },
   'entries proposed': { factor: 2, margin: 1 },
@@ -28,6 +29,12 @@ export const TOLERANCES = {
   'readers opened': { factor: 2, margin: 2 },
   'iterators opened': { factor: 4, margin: 8 },
   latches: { factor: 3, margin: 8 },
+  transactions: { factor: 10, margin: 20 },
+  'entries not committed': { factor: 2, margin: 1 },
+  // The graded tests of lab5d limit virtual time.
+  milliseconds: { factor: Infinity, margin: 0 },
+  // A workload reports only objects that grow without a bound, so any number is too high.
+  'objects kept': { factor: 1, margin: 1 },
 } as const satisfies Record<string, Tolerance>;
 
 export type CostUnit = keyof typeof TOLERANCES;
@@ -41,7 +48,18 @@ export function addCount(counts: Counts, unit: CostUnit, amount = 1): void {
   counts[unit] = (counts[unit] ?? 0) + amount;
 }
 
+/** The runs of a workload: with little and with much unrelated data, and without the feature that the part adds. */
+const SUFFIXES = { little: '', much: ', with much data', baseline: ', without the feature' };
+
+export type WorkloadRun = keyof typeof SUFFIXES;
+
 /** The name under which a cost is passed to `context.measure`. */
-export function figureName(unit: CostUnit, data: 'little' | 'much'): string {
-  return data === 'little' ? unit : `${unit}, with much data`;
+export function figureName(unit: CostUnit, run: WorkloadRun): string {
+  return `${unit}${SUFFIXES[run]}`;
 }
+
+/** Figures are numbers. So a workload names the variable that keeps objects in the name of a figure, after this. */
+export const HOLDER_PREFIX = 'items in ';
+
+/** A cache with a higher limit cannot be told from a collection that has none. */
+export const CACHE_ENTRIES_MAX = 10_000;

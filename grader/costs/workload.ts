@@ -2,7 +2,7 @@ import { gradedTest } from '#grader/catalogue/define-test';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import type { ScenarioContext } from '#harness/scenario/context';
 
-import { type CostUnit, type Counts, UNITS, figureName } from './units';
+import { type CostUnit, type Counts, UNITS, type WorkloadRun, figureName } from './units';
 
 /** The two amounts of unrelated data: keys, versions, locks, entries or regions. */
 export const SIZES = { little: 2, much: 200 } as const;
@@ -22,11 +22,23 @@ export interface WorkloadDefinition {
    * `Infinity` never gets advice.
    */
   readonly factors?: Partial<Record<CostUnit, number>>;
+  /** The cost that shows what a part of an optional lab gains. Default: the workload only gives advice. */
+  readonly gain?: GainDefinition;
+  /** Replaces the defaults of the run. */
+  readonly options?: Pick<SimulatedTest, 'maxEvents' | 'network' | 'sharesNoModules'>;
   /** Prepares new stores with `size` items of unrelated data, and returns the costs of the calls alone. */
   run(context: ScenarioContext, size: number): Promise<Counts>;
 }
 
-export interface Workload extends Omit<WorkloadDefinition, 'run'> {
+export interface GainDefinition {
+  readonly unit: CostUnit;
+  /** Says what is counted, in about 40 characters: `messages for 20 reads`. */
+  readonly what: string;
+  /** The same work without the feature. Its name stands before its cost: `without PreVote`. Default: the reference. */
+  readonly baseline?: { readonly name: string; readonly run: WorkloadDefinition['run'] };
+}
+
+export interface Workload extends Omit<WorkloadDefinition, 'run' | 'options'> {
   /** Records the costs as figures. It checks no result, has no points, and is in no list of tests. */
   readonly test: SimulatedTest;
 }
@@ -39,7 +51,7 @@ const MILLISECONDS_MAX = 3_600_000;
  * function before those that call it.
  */
 export function defineWorkloads(part: string, definitions: Readonly<Record<string, WorkloadDefinition>>): Workload[] {
-  return Object.entries(definitions).map(([name, { run, ...about }]) => ({
+  return Object.entries(definitions).map(([name, { run, options, ...about }]) => ({
     ...about,
     test: gradedTest(part, `costs/${name}`, {
       title: `The costs of ${about.function} for ${about.work}`,
@@ -48,16 +60,19 @@ export function defineWorkloads(part: string, definitions: Readonly<Record<strin
       docsAnchor: about.docs.split('#')[1]!,
       seeds: 1,
       maxMilliseconds: MILLISECONDS_MAX,
+      ...options,
       async run(context) {
         record(context, await run(context, SIZES.little), 'little');
         if (about.unrelated !== undefined) record(context, await run(context, SIZES.much), 'much');
+        const baseline = about.gain?.baseline;
+        if (baseline !== undefined) record(context, await baseline.run(context, SIZES.little), 'baseline');
       },
     }),
   }));
 }
 
-function record(context: ScenarioContext, counts: Counts, data: keyof typeof SIZES): void {
-  for (const unit of UNITS) if ((counts[unit] ?? 0) > 0) context.measure(figureName(unit, data), counts[unit]!);
+function record(context: ScenarioContext, counts: Counts, run: WorkloadRun): void {
+  for (const unit of UNITS) if ((counts[unit] ?? 0) > 0) context.measure(figureName(unit, run), counts[unit]!);
 }
 
 export function times<Item>(count: number, make: (index: number) => Item): Item[] {

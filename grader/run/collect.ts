@@ -6,7 +6,7 @@ import { whereInTest } from './explain/shown-place';
 import { applyGates } from './gates';
 import type { TestRun } from './test-run';
 import { type GradedCode, type ReplayedRun, replayCommand } from './explain/replay-command';
-import type { CostAdvice, Coverage, FailedClause, GradeResults, PartResult, TestFailure, TestResult } from './results';
+import type { Coverage, FailedClause, GradeResults, PartCosts, PartResult, TestFailure, TestResult } from './results';
 import type { Selection } from './plan/plan';
 import { showsHarm, unsafeProperties } from './unsafe';
 
@@ -16,8 +16,8 @@ export interface CollectOptions {
   readonly runs: readonly TestRun[];
   /** The results of tests that did not run, because they passed before with the same inputs. */
   readonly remembered: readonly TestResult[];
-  /** The advice about costs, by part. Default: none. */
-  readonly costs?: ReadonlyMap<string, CostAdvice> | undefined;
+  /** The advice about costs and the gains, by part. Default: none. */
+  readonly costs?: ReadonlyMap<string, PartCosts> | undefined;
   readonly wallSeconds: number;
   readonly cpuBudgetSeconds: number;
   readonly interrupted: boolean;
@@ -61,7 +61,7 @@ function collectPart(part: string, options: CollectOptions): PartResult {
     assumed: selection.assumed.has(part),
     ...(unsafe.length > 0 && { unsafe }),
     tests,
-    ...(options.costs?.has(part) === true && { costs: options.costs.get(part)! }),
+    ...options.costs?.get(part),
   };
 }
 

@@ -44,6 +44,23 @@ export interface PartResult {
   readonly tests: readonly TestResult[];
   /** Advice about a function that is too expensive. Present only if the part passes, was measured, and has one. */
   readonly costs?: CostAdvice;
+  /** What a part of labs 5 and 6 gains. Present only if the part passes, and was measured. */
+  readonly gains?: readonly Gain[];
+}
+
+/** What the measurements of a part have found. */
+export type PartCosts = Pick<PartResult, 'costs' | 'gains'>;
+
+/** A cost of the solution, beside that of the same work without the part's feature, or beside the reference's. */
+export interface Gain {
+  /** What was counted, for example `messages for 20 reads at once`. It is for people, and may be reworded. */
+  readonly what: string;
+  /** The count for the solution. Less is better. */
+  readonly value: number;
+  /** With what it is compared, for example `without PreVote`. It is for people, too. */
+  readonly baseline: string;
+  /** The count for the baseline. */
+  readonly baselineValue: number;
 }
 
 /** A cost that is many times the reference's, or grows with unrelated data. It changes no points. */
@@ -60,6 +77,8 @@ export interface CostAdvice {
   readonly reference: number;
   /** Present only if the cost grows with unrelated data. `value` is then the count with much of these data. */
   readonly growth?: CostGrowth;
+  /** For `objects kept`: the variable or field that has the largest collection, if its name is known. */
+  readonly holder?: string;
   /** The page and heading that explain the cost. */
   readonly docs: string;
 }

@@ -18,6 +18,7 @@ export function nodeCode(instantiate: () => ModuleScope): NodeCode {
   return {
     load: <Exports>(name: string) => scope.load<Exports>(name),
     within: scope.within,
+    solutionModules: scope.solutionModules,
     fresh: () => nodeCode(instantiate),
   };
 }

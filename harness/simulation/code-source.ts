@@ -37,6 +37,14 @@ export interface ModuleScope {
    * store although all stores share it.
    */
   readonly within?: (<Result>(call: () => Result) => Result) | undefined;
+  /** The solution's modules that were loaded so far, except for shared ones. Only the grader's loader knows them. */
+  readonly solutionModules?: (() => readonly SolutionModule[]) | undefined;
+}
+
+export interface SolutionModule {
+  readonly exports: object;
+  /** The function into which its file was compiled. */
+  readonly run: object;
 }
 
 /** Receives the console output of a solution's code, and reports of its forbidden calls. */

@@ -99,6 +99,7 @@ const costs: Record<keyof CostAdvice, Check> = {
   value: number,
   reference: number,
   docs: text,
+  holder: maybeText,
   growth: optional(fields<CostGrowth>({ unrelated: text, from: number })),
 };
 

@@ -81,7 +81,7 @@ export class ReplicatorGroup {
       storage,
     );
     const log = new LogWriter(actorName(storeId), region.id, raftState);
-    const store = new ReplicatorStore(this.home, interfaces, { node, log, incarnation, ReplicatorClass });
+    const store = new ReplicatorStore(this.home, interfaces, { node, log, incarnation, ReplicatorClass, code });
     store.start();
     return store;
   }

@@ -5,6 +5,7 @@ import { type Basis, basisOf, checkPersisted } from '#harness/checkers/raft/inva
 import { describeState } from '#harness/trace/describe-state';
 import { type CommandAnswer, CommandQueue } from '#harness/scenario/replicator/command-queue';
 import type { Figures } from '#harness/scenario/replicator/figures';
+import type { ModuleScope } from '#harness/simulation/code-source';
 import { KeyValueMachine, type Reading, requestsOf } from '#harness/scenario/replicator/key-value-machine';
 import type { LogWriter } from '#harness/scenario/replicator/log-writer';
 import type { ReplicatorChecks } from '#harness/scenario/replicator/replicator-checks';
@@ -57,6 +58,7 @@ export interface ReplicatorBoot {
   readonly log: LogWriter;
   readonly incarnation: number;
   readonly ReplicatorClass: typeof Replicator;
+  readonly code: ModuleScope;
 }
 
 export interface ExecuteRequest {
@@ -70,9 +72,9 @@ export interface ExecuteRequest {
  */
 export class ReplicatorStore {
   readonly node: RaftNode;
+  readonly replicator: Replicator;
   private readonly commands = new CommandQueue();
   private readonly machine = new KeyValueMachine();
-  private readonly replicator: Replicator;
   private readonly notes: StateNotes;
   /** For each message, the state that the node had when it produced the message. */
   private readonly bases = new WeakMap<Message, Basis>();
@@ -87,7 +89,7 @@ export class ReplicatorStore {
   constructor(
     private readonly home: ReplicatorHome,
     private readonly interfaces: NodeInterfaces,
-    private readonly boot: ReplicatorBoot,
+    readonly boot: ReplicatorBoot,
   ) {
     this.node = boot.node;
     this.notes = new StateNotes(home.simulation, this.actor);

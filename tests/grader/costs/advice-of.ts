@@ -1,11 +1,12 @@
 import { EDITION } from '#grader/catalogue/course';
 import { measureCosts, planWorkloads } from '#grader/costs/measure-costs';
 import type { GradePool } from '#grader/run/make-pool';
-import type { CostAdvice, TestResult } from '#grader/run/results';
+import type { CostAdvice, Gain, TestResult } from '#grader/run/results';
 import type { PartFolders } from '#grader/worker/task';
 
 export interface Measured {
   readonly advice: Readonly<Record<string, CostAdvice>>;
+  readonly gains: readonly Gain[];
   /** The workloads that did not run to their end, each with its message. */
   readonly failures: readonly (readonly [string, string])[];
   readonly results: readonly TestResult[];
@@ -22,9 +23,11 @@ export async function measureOnly(pool: GradePool, folders: PartFolders, parts: 
   const code = { course: EDITION, solution: { name: 'measured', folder: '' }, assumed: new Set<string>() };
   const results: TestResult[] = [];
   const cache = { save: (_: unknown, measured: readonly TestResult[]) => void results.push(...measured) };
-  const advice = await measureCosts(parts, { pool, folders, code, cache });
+  const found = [...(await measureCosts(parts, { pool, folders, code, cache }))];
+  const advice = found.flatMap(([part, { costs }]) => (costs ? [[part, costs] as const] : []));
+  const gains = found.flatMap(([, ofPart]) => ofPart.gains ?? []);
   const failures = results.flatMap(({ id, failure }) =>
     failure === undefined ? [] : [[id, failure.message] as const],
   );
-  return { advice: Object.fromEntries(advice), failures, results };
+  return { advice: Object.fromEntries(advice), gains, failures, results };
 }

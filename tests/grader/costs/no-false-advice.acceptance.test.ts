@@ -21,8 +21,10 @@ let pool: GradePool;
 beforeAll(() => (pool = makePool(1)));
 afterAll(() => pool.close());
 
+type TrueAdvice = readonly [part: string, name: string, unit: CostUnit];
+
 /** The advice that is true, by solution. */
-const TRUE_ADVICE: Readonly<Record<string, readonly [part: string, name: string, unit: CostUnit]>> = {
+const TRUE_ADVICE: Readonly<Record<string, TrueAdvice>> = {
   // These two send the missing entries again for each of 20 rejections after one lost append: 92,000 bytes for 12,200.
   'second solution': ['lab2ab', 'handleAppendResponse', 'bytes sent'],
   'lab2a/probe-after-every-rejection': ['lab2ab', 'handleAppendResponse', 'bytes sent'],
@@ -51,13 +53,19 @@ const TRUE_ADVICE: Readonly<Record<string, readonly [part: string, name: string,
   'lab4c/status-checks-take-turns': ['lab4c', 'kvCheckTxnStatus', 'requests at once'],
   // It reads the whole region for each scan.
   'lab4c/scan-in-one-pass': ['lab4c', 'kvScan', 'records read'],
+  // After 8 conflicts, it needs a transaction for each of 2,000 rows.
+  'lab6b/batches-stay-small': ['lab6b', 'backfillIndex', 'transactions'],
 };
+
+/** The rows of the second solution are JSON, so each byte of an image becomes two hexadecimal digits. */
+const HEXADECIMAL_ROWS: TrueAdvice = ['lab6a', 'encodeRow', 'bytes written'];
 
 async function expectOnlyTrueAdvice(solution: string, folders: PartFolders, parts: readonly string[]): Promise<void> {
   const { advice, failures } = await measureOnly(pool, folders, parts);
   expect(failures).toEqual([]);
   const found = Object.entries(advice).map(([part, costs]) => [part, costs.function, costs.unit]);
-  expect(found).toEqual(solution in TRUE_ADVICE ? [TRUE_ADVICE[solution]] : []);
+  const expected = solution in TRUE_ADVICE ? [TRUE_ADVICE[solution]] : [];
+  expect(found).toEqual(solution === 'second solution' ? [...expected, HEXADECIMAL_ROWS] : expected);
 }
 
 const SOLUTIONS = [

@@ -3,53 +3,21 @@
  * the measurements of its part. Two whole grades show how the advice reaches the student.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import type { CostUnit } from '#grader/costs/units';
-import { referenceFiles } from '#grader/mutants/inject-mutant';
 import { PROJECT_ROOT } from '#grader/root';
-import { type GradePool, makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { GradeResults } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
-import { writeFiles } from '#server/system/files';
 
-import { type Measured, measureOnly } from './advice-of';
+import { type Change, changedSolutions } from './changed-solutions';
 
-let pool: GradePool;
-let home: string;
-beforeAll(() => {
-  pool = makePool(1);
-  home = mkdtempSync(join(tmpdir(), 'typekv-costs-'));
-});
-afterAll(() => {
-  pool.close();
-  rmSync(home, { recursive: true });
-});
-
-/** A file of the reference, and pairs of a text in it and its replacement. */
-type Change = readonly [file: string, ...texts: string[]];
-
-function writeSolution([file, ...texts]: Change): string {
-  const files = new Map(referenceFiles());
-  const path = `reference/${file}.ts`;
-  for (let i = 0; i < texts.length; i += 2) {
-    expect(files.get(path)).toContain(texts[i]);
-    files.set(path, files.get(path)!.replace(texts[i]!, texts[i + 1]!));
-  }
-  const folder = mkdtempSync(join(home, 'solution-'));
-  writeFiles(folder, files);
-  return join(folder, 'reference');
-}
-
-function measure(part: string, change: Change): Promise<Measured> {
-  const folders = foldersFor({ name: 'wasteful', folder: writeSolution(change) }, EDITION.parts, new Set());
-  return measureOnly(pool, folders, [part]);
-}
+const solutions = changedSolutions();
+const { measure, writeSolution } = solutions;
 
 const SCAN_ALL: Change = [
   'lab1/raw-api',
@@ -74,6 +42,23 @@ const ONE_LATCH = ['update(startVersion, keys,', 'update(startVersion, [new Uint
 function installAfterReading(cf: string): Change {
   const loop = 'for (const cf of DATA_COLUMN_FAMILIES)';
   return ['lab2c/install-snapshot', loop, `const all = reader.iterator('${cf}'); while (await all.next()); ${loop}`];
+}
+
+const HEX_ROWS: Change = [
+  'lab6a/row-codec',
+  'export function encodeRow(',
+  `import { bytesOf as textBytes, toHex as hexDigits } from '#kit/bytes';
+  export const encodeRow = (row) => textBytes(JSON.stringify(hexDigits(encodePlainly(row))));
+  function encodePlainly(`,
+  'export function decodeRow(',
+  `export const decodeRow = (bytes) => decodePlainly(Uint8Array.fromHex(JSON.parse(new TextDecoder().decode(bytes))));
+  function decodePlainly(`,
+];
+
+/** The batches never grow again after a conflict. */
+function backfillThatStaysAt(limit: string): Change {
+  const growth = 'limit = Math.min(BATCH_ROWS_MAX, limit * 2);';
+  return ['lab6b/backfill-index', growth, '', 'limit = Math.ceil(limit / 4);', `limit = ${limit};`];
 }
 
 test.each<[name: string, unit: CostUnit, part: string, change: Change]>([
@@ -211,6 +196,29 @@ test.each<[name: string, unit: CostUnit, part: string, change: Change]>([
       'return { pairs: pairs.slice(0, wanted) };',
     ],
   ],
+  [
+    'startPreVote',
+    'messages',
+    'lab5a',
+    [
+      'lab5a/pre-vote',
+      'for (const member of others(state))',
+      'for (const member of [...others(state), ...others(state)])',
+    ],
+  ],
+  [
+    'readIndex',
+    'messages',
+    'lab5b',
+    [
+      'lab5b/read-index',
+      'state.reads.waiting.push({ from: state.config.id, context });',
+      '$& broadcastHeartbeat(state);',
+    ],
+  ],
+  ['encodeRow', 'bytes written', 'lab6a', HEX_ROWS],
+  ['backfillIndex', 'transactions', 'lab6b', backfillThatStaysAt('1')],
+  ['backfillIndex', 'transactions', 'lab6b', backfillThatStaysAt('Math.ceil(limit / 4)')],
 ])('a wasteful %s gets advice about its %s', async (name, unit, part, change) => {
   expect((await measure(part, change)).advice).toMatchObject({ [part]: { function: name, unit } });
 });
@@ -221,14 +229,18 @@ test('a workload that throws gives no advice, and the others still give theirs',
     "await storage.write([{ type: 'delete',",
     "throw new Error('broken'); await storage.write([{ type: 'delete',",
   ]);
-  expect(failures.map(([id]) => id)).toEqual(['lab1/costs/delete', 'lab1/costs/concurrent-rawDelete']);
+  expect(failures.map(([id]) => id)).toEqual([
+    'lab1/costs/delete',
+    'lab1/costs/concurrent-rawDelete',
+    'lab1/costs/kept',
+  ]);
   expect(advice).toMatchObject({ lab1: { function: 'rawScan' } });
 });
 
 test('a get that walks from the first key passes the test with thousands of keys', async () => {
   const folders = foldersFor({ name: 'wasteful', folder: writeSolution(GET_WALKS) }, EDITION.parts, new Set());
   const plans = select({ parts: ['lab1'] }, EDITION).tests.filter(({ test }) => test.id === 'lab1/batch-in-order');
-  const runs = await runTests(pool, folders, plans, { course: EDITION });
+  const runs = await runTests(solutions.pool, folders, plans, { course: EDITION });
   expect(runs.map((run) => run.verdict())).toEqual(['pass']);
 });
 
@@ -238,12 +250,12 @@ describe('a grade of a wasteful solution', () => {
     const files = ['--json', 'results.json', '--gradescope', 'gradescope.json'];
     const words = ['grade', 'lab4b', '--solution', solution, '--no-type-check', '--workers', '1', '--seeds', '1'];
     const run = spawnSync(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words, ...files, ...options], {
-      cwd: home,
+      cwd: solutions.home,
     });
     return { status: run.status, printed: run.stdout.toString(), results: readJson('results.json') as GradeResults };
   }
 
-  const readJson = (name: string): unknown => JSON.parse(readFileSync(join(home, name), 'utf8'));
+  const readJson = (name: string): unknown => JSON.parse(readFileSync(join(solutions.home, name), 'utf8'));
   const TITLE = 'lab4b passes, but kvCommit makes requests wait for each other.';
 
   test('keeps all points, and has the advice on the screen and in the files', () => {

@@ -7,17 +7,19 @@ import { makeRawNode } from '#grader/parts/scenarios/store/raw-store';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { bytesOf } from '#kit/bytes';
+import { retention } from '#grader/costs/retention/retention';
+import { MeteredStore } from '#grader/parts/scenarios/meters/metered-store';
 
 const KEYS = numberedKeys(rowKey('k'), 20);
 
-interface MeteredStore {
+interface MeteredNode {
   readonly store: SimulatedNode<RawNode>;
   readonly node: RawNode;
   readonly meter: DiskMeter;
 }
 
 /** The store has `KEYS`, and `size` keys before them, after them and in another column family. */
-function onStore(use: (store: MeteredStore) => Promise<Counts>) {
+function onStore(use: (store: MeteredNode) => Promise<Counts>) {
   return async (context: ScenarioContext, size: number): Promise<Counts> => {
     const meter = new DiskMeter(context.simulation);
     const store = context.store(async ({ engine }, code) => {
@@ -184,4 +186,20 @@ export const workloads: readonly Workload[] = defineWorkloads('lab1', {
       ),
     ),
   },
+  kept: retention({ function: 'StandaloneStorage', round: 'a put, a get, a scan and a delete' }, async (context) => {
+    const { code, engine } = await MeteredStore.start(context, []);
+    const node = makeRawNode(code, { ...engine, open: () => Promise.resolve() });
+    await node.start();
+    return {
+      code: [code],
+      state: () => [node.storage],
+      async round(number) {
+        const key = rowKey(String(number));
+        await put(node, key);
+        await get(node, key);
+        await scan(node, key, 1);
+        await remove(node, key);
+      },
+    };
+  }),
 });

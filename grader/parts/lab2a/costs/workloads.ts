@@ -1,4 +1,9 @@
-import { MeteredGroup, WITH_COMMIT_MESSAGES, withLeader } from '#grader/parts/scenarios/meters/metered-group';
+import {
+  MeteredGroup,
+  WITH_COMMIT_MESSAGES,
+  groupRetention,
+  withLeader,
+} from '#grader/parts/scenarios/meters/metered-group';
 import { type Workload, defineWorkloads, times } from '#grader/costs/workload';
 import { MessageType } from '#kit/wire/raft';
 
@@ -12,6 +17,13 @@ const IDLE = { messages: 1.4 };
 
 /** A leader may limit the entries of an append, and may send entries with a probe that is then refused. */
 const CATCHING_UP = { messages: 4, 'bytes sent': 3 };
+
+const ONE_ENTRY = 'an entry that is committed and compacted';
+
+async function replicateOne(group: MeteredGroup): Promise<void> {
+  await group.replicate(1);
+  await group.heartbeats(1);
+}
 
 const elections = defineWorkloads('lab2aa', {
   election: {
@@ -30,6 +42,10 @@ const elections = defineWorkloads('lab2aa', {
     factors: IDLE,
     run: withLeader({ members: 5, replicates: false }, (group) => group.count(() => group.run(20))),
   },
+  kept: groupRetention({ function: 'campaign', round: 'two elections' }, { replicates: false }, async (group) => {
+    await group.elect(2);
+    await group.elect(1);
+  }),
 });
 
 const replication = defineWorkloads('lab2ab', {
@@ -123,6 +139,7 @@ const replication = defineWorkloads('lab2ab', {
       return group.countRoundTrips(() => group.campaign(1));
     },
   },
+  kept: groupRetention({ function: 'propose', round: ONE_ENTRY }, {}, replicateOne),
 });
 
 const readies = defineWorkloads('lab2ac', {
@@ -150,6 +167,7 @@ const readies = defineWorkloads('lab2ac', {
       return group.countReadies(() => group.together(1, () => group.proposeMany(30)));
     }),
   },
+  kept: groupRetention({ function: 'ready', round: ONE_ENTRY }, { usesReadies: true }, replicateOne),
 });
 
 export const workloads: readonly Workload[] = [...elections, ...replication, ...readies];

@@ -15,6 +15,7 @@ import { bytesOf } from '#kit/bytes';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { MessageType } from '#kit/wire/raft';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
+import { retention } from '#grader/costs/retention/retention';
 
 const KEYS = numberedKeys('k', 20);
 const WRITES = KEYS.map((key, i) => writeRequest(i % 4 === 0 ? deleteOperation(key) : putOperation(key, VALUE)));
@@ -148,4 +149,13 @@ export const workloads: readonly Workload[] = defineWorkloads('lab2b', {
     docs: APPLYING,
     run: withPeers(1, applying(READS)),
   },
+  kept: retention({ function: 'handleReadies', round: 'a write and a read that are answered' }, async (context) => {
+    const peer = new FakePeer(1);
+    const store = await MeteredStore.start(context, []);
+    return {
+      code: [store.code],
+      state: () => [peer.view, peer.view.raft, peer.proposals, store.engine],
+      round: (number) => applying([writeRequest(putOperation(`k${number}`, 'v')), readRequest()])(store, [peer]),
+    };
+  }),
 });

@@ -1,11 +1,17 @@
-import { type MeteredGroup, WITH_COMMIT_MESSAGES, withLeader } from '#grader/parts/scenarios/meters/metered-group';
+import {
+  type MeteredGroup,
+  WITH_COMMIT_MESSAGES,
+  groupRetention,
+  withLeader,
+} from '#grader/parts/scenarios/meters/metered-group';
 import { MeteredStore, giveLog, otherData } from '#grader/parts/scenarios/meters/metered-store';
 import { VALUE, type Workload, type WorkloadDefinition, defineWorkloads, numberedKeys } from '#grader/costs/workload';
 import { putOperation } from '#grader/parts/scenarios/store/commands';
 import { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
 import { bytesOf, concatBytes } from '#kit/bytes';
 import { encodeSnapshotEntries, encodeSnapshotRegion } from '#kit/store/snapshot-data';
-import { MessageType } from '#kit/wire/raft';
+import { MessageType, type Snapshot } from '#kit/wire/raft';
+import { retention } from '#grader/costs/retention/retention';
 
 const KEYS = numberedKeys('k', 20);
 
@@ -22,6 +28,14 @@ function sending(
 async function compactWithoutFollower(group: MeteredGroup): Promise<void> {
   await group.leaveBehind(10);
   group.compactLeader();
+}
+
+/** The peer's Raft node restores a snapshot of term 2 with these keys, and hands it out. */
+function receiveSnapshot(peer: FakePeer, index: number, keys: readonly string[]): Snapshot {
+  const entries = keys.map((key) => ({ cf: 'default', key: bytesOf(key), value: bytesOf(VALUE.toUpperCase()) }));
+  const data = concatBytes(encodeSnapshotRegion(peer.region), encodeSnapshotEntries(entries));
+  peer.raft.restore(peer.on(2), 2, { index, term: 2 }, data);
+  return peer.raft.ready().snapshot!;
 }
 
 const SENDING = 'docs/lab2c.md#sending';
@@ -52,10 +66,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab2c', {
       const peer = new FakePeer(1, region);
       const old = KEYS.map((key) => putOperation(key, VALUE));
       const store = await MeteredStore.start(context, [...giveLog(peer, size, 5), ...old, ...otherData(size)]);
-      const entries = KEYS.map((key) => ({ cf: 'default', key: bytesOf(key), value: bytesOf(VALUE.toUpperCase()) }));
-      const data = concatBytes(encodeSnapshotRegion(region), encodeSnapshotEntries(entries));
-      peer.raft.restore(peer.on(2), 2, { index: 2 * size + 10, term: 2 }, data);
-      const snapshot = peer.raft.ready().snapshot!;
+      const snapshot = receiveSnapshot(peer, 2 * size + 10, KEYS);
       const { installSnapshot } = store.code.load('#labs/lab2c/install-snapshot');
       return store.countBatch((batch) => installSnapshot(store.engine, peer.view, snapshot, batch));
     },
@@ -101,4 +112,36 @@ export const workloads: readonly Workload[] = defineWorkloads('lab2c', {
       await group.heartbeats(10);
     }),
   },
+  'kept-by-leader': groupRetention(
+    { function: 'sendSnapshots', round: 'a snapshot that is sent and restored' },
+    { usesReadies: true, sendsSnapshots: true },
+    async (group) => {
+      await group.leaveBehind(1);
+      group.compactLeader();
+      await group.heartbeats(2);
+    },
+  ),
+  'kept-by-store': retention(
+    { function: 'installSnapshot', round: 'an installed snapshot and a compaction' },
+    async (context) => {
+      const { code, engine } = await MeteredStore.start(context, []);
+      const peer = new FakePeer(1);
+      return {
+        code: [code],
+        state: () => [peer.view, peer.view.raft, engine],
+        async round(number) {
+          const index = 2 * number + 1;
+          // The fake node would otherwise copy its whole log for each snapshot.
+          peer.raft.startAfter(index - 1);
+          const snapshot = receiveSnapshot(peer, index, KEYS.slice(0, 1));
+          await code.load('#labs/lab2c/install-snapshot').installSnapshot(engine, peer.view, snapshot, []);
+          peer.raftState = { ...peer.raftState, lastIndex: index + 1 };
+          peer.applyState = { ...peer.applyState, appliedIndex: index + 1 };
+          code
+            .load('#labs/lab2c/compact-log')
+            .applyCompactLog(peer.view, { compactIndex: index + 1, compactTerm: 2 }, []);
+        },
+      };
+    },
+  ),
 });

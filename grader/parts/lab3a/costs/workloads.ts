@@ -1,15 +1,13 @@
-import { type MeteredGroup, WITH_COMMIT_MESSAGES, withLeader } from '#grader/parts/scenarios/meters/metered-group';
+import {
+  type MeteredGroup,
+  WITH_CHANGES,
+  WITH_COMMIT_MESSAGES,
+  groupRetention,
+  withLeader,
+} from '#grader/parts/scenarios/meters/metered-group';
 import { type Workload, type WorkloadDefinition, defineWorkloads } from '#grader/costs/workload';
 import { addNode, removeNode } from '#grader/parts/scenarios/raft/changes';
-import { ConfChange, MessageType } from '#kit/wire/raft';
-
-const FEATURES = { usesReadies: true, sendsSnapshots: true, changesMembers: true };
-
-async function change(group: MeteredGroup, wanted: ConfChange): Promise<void> {
-  group.act(1, (node) => node.proposeConfChange(wanted, ConfChange.encode(wanted).finish()));
-  await group.settle();
-  await group.heartbeats(2);
-}
+import { MessageType } from '#kit/wire/raft';
 
 const unrelated = 'earlier entries';
 const TRANSFER = 'docs/lab3a.md#transferring-the-leadership';
@@ -20,7 +18,7 @@ function waitingTransfer(target: string, prepare: (group: MeteredGroup) => unkno
     function: 'tickTransfer',
     work: `30 ticks of a transfer to ${target}`,
     docs: TRANSFER,
-    run: withLeader({ ...FEATURES, electionTicks: 40, heartbeatTicks: 10 }, async (group) => {
+    run: withLeader({ ...WITH_CHANGES, electionTicks: 40, heartbeatTicks: 10 }, async (group) => {
       await prepare(group);
       group.act(1, (node) => node.transferLeader(3));
       return group.count(() => group.run(30, [1]));
@@ -34,16 +32,16 @@ export const workloads: readonly Workload[] = defineWorkloads('lab3a', {
     work: 'the removal of a member',
     unrelated,
     docs: 'docs/lab3a.md#applying-a-change',
-    run: withLeader({ ...FEATURES, members: 4 }, (group) => group.count(() => change(group, removeNode(4)))),
+    run: withLeader({ ...WITH_CHANGES, members: 4 }, (group) => group.count(() => group.change(removeNode(4)))),
   },
   add: {
     function: 'applyConfChange',
     work: 'a new member that needs a snapshot',
     unrelated,
     docs: 'docs/lab3a.md#new-members',
-    run: withLeader({ ...FEATURES, newPeers: 1 }, (group) => {
+    run: withLeader({ ...WITH_CHANGES, newPeers: 1 }, (group) => {
       group.compactLeader();
-      return group.count(() => change(group, addNode(4)));
+      return group.count(() => group.change(addNode(4)));
     }),
   },
   transfer: {
@@ -52,7 +50,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab3a', {
     unrelated,
     docs: TRANSFER,
     factors: WITH_COMMIT_MESSAGES,
-    run: withLeader(FEATURES, (group) => group.count(() => group.act(1, (node) => node.transferLeader(3)))),
+    run: withLeader(WITH_CHANGES, (group) => group.count(() => group.act(1, (node) => node.transferLeader(3)))),
   },
   'transfer-behind': {
     function: 'transferLeader',
@@ -60,7 +58,7 @@ export const workloads: readonly Workload[] = defineWorkloads('lab3a', {
     unrelated,
     docs: TRANSFER,
     factors: WITH_COMMIT_MESSAGES,
-    run: withLeader(FEATURES, async (group) => {
+    run: withLeader(WITH_CHANGES, async (group) => {
       await group.leaveBehind(10);
       return group.count(() => group.act(1, (node) => node.transferLeader(3)));
     }),
@@ -72,4 +70,20 @@ export const workloads: readonly Workload[] = defineWorkloads('lab3a', {
   'lost-timeout-now': waitingTransfer('a member that never gets MsgTimeoutNow', (group) => {
     group.isDropped = ({ msgType }) => msgType === MessageType.MsgTimeoutNow;
   }),
+  'kept-changes': groupRetention(
+    { function: 'applyConfChange', round: 'a member that is added and removed' },
+    WITH_CHANGES,
+    async (group, number) => {
+      await group.change(addNode(4 + number));
+      await group.change(removeNode(4 + number));
+    },
+  ),
+  'kept-transfers': groupRetention(
+    { function: 'transferLeader', round: 'two transfers' },
+    WITH_CHANGES,
+    async (group) => {
+      await group.count(() => group.act(1, (node) => node.transferLeader(2)));
+      await group.count(() => group.act(2, (node) => node.transferLeader(1)));
+    },
+  ),
 });

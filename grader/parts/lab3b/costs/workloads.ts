@@ -12,6 +12,7 @@ import type { Callback } from '#kit/store/callback';
 import type { RegionPeer } from '#kit/store/region-peer';
 import { EntryType } from '#kit/wire/raft';
 import type { AdminRequest, RaftCmdRequest } from '#kit/wire/raft-command';
+import { retention } from '#grader/costs/retention/retention';
 
 const REGION = new FakePeer(1).region;
 const ADD = addPeer({ id: 14, storeId: 4 });
@@ -42,6 +43,25 @@ function changing({ changePeer }: AdminRequest): WorkloadDefinition['run'] {
     const entry = makeEntry(1, applyState.appliedIndex + 1, undefined, EntryType.EntryConfChange);
     return store.countBatch((batch) => applyChangePeer(view, entry, changePeer!, batch));
   });
+}
+
+/** Proposes a command, and applies it as lab2b does. A transfer fails, so the peer remains the leader. */
+function runAdmin(code: NodeCode, peer: FakeRegionPeer, request: AdminRequest): void {
+  const { view, raft } = peer;
+  const { changePeer, split } = request;
+  const [changes, splits] = [code.load('#labs/lab3b/change-peer'), code.load('#labs/lab3b/split')];
+  const [command, callback] = [adminFor(peer.region, request), new FakeCallback('a command').view()];
+  code.load('#labs/lab3b/epoch').checkEpoch(peer.region, command);
+  if (changePeer !== undefined) {
+    changes.proposeChangePeer(view, command, callback);
+    changes.applyChangePeer(view, raft.entries.at(-1)!, changePeer, []);
+  } else if (split !== undefined) {
+    splits.proposeSplit(view, command, callback);
+    splits.applySplit(view, split, []);
+  } else code.load('#labs/lab3b/transfer-leader').transferLeader(view, command, callback);
+  peer.proposals = [];
+  raft.isTransferring = false;
+  raft.proposedChanges.clear();
 }
 
 const unrelated = 'earlier entries';
@@ -88,4 +108,23 @@ export const workloads: readonly Workload[] = defineWorkloads('lab3b', {
       store.countBatch((batch) => store.code.load('#labs/lab3b/split').applySplit(view, SPLIT.split!, batch)),
     ),
   },
+  kept: retention(
+    { function: 'applyChangePeer', round: 'a transfer, two changes of peers and a split' },
+    async (context) => {
+      const { code } = await MeteredStore.start(context, []);
+      const peer = new FakeRegionPeer(REGION);
+      return {
+        code: [code],
+        state: () => [peer.view, peer.view.raft],
+        round(number) {
+          const added = { id: 1_000_000 + number, storeId: 4 };
+          runAdmin(code, peer, transferTo(REGION.peers[1]!));
+          runAdmin(code, peer, addPeer(added));
+          runAdmin(code, peer, removePeer(added));
+          // The peer keeps the left half, so the keys descend.
+          runAdmin(code, peer, splitAt(String(99_999 - number), 2 + number));
+        },
+      };
+    },
+  ),
 });

@@ -4,6 +4,7 @@ import { FakePeer } from '#grader/parts/scenarios/store/fake-peer';
 import { bytesOf } from '#kit/bytes';
 import { ClusterInfo } from '#kit/scheduler/cluster-info';
 import type { RegionInfo } from '#kit/scheduler/region-info';
+import { retention } from '#grader/costs/retention/retention';
 
 /** The heartbeat of a region. It adds the region's id to `read` whenever somebody looks at the region. */
 function heartbeat(id: number, key: string, read: Set<number>): RegionInfo {
@@ -39,4 +40,21 @@ export const workloads: readonly Workload[] = defineWorkloads('lab3c', {
       return { 'regions read': read.size };
     },
   },
+  kept: retention(
+    { function: 'handleRegionHeartbeat', round: 'a heartbeat of one region, and balancing' },
+    async (context) => {
+      const { code } = await MeteredStore.start(context, []);
+      const cluster = new ClusterInfo();
+      return {
+        code: [code],
+        state: () => [cluster],
+        round(number) {
+          const info = { ...heartbeat(1, 'k', new Set()), term: 1 + number };
+          const stores = [1, 2, 3, 4].map((id) => ({ id, isUp: true, size: id < 4 ? 100 + number : 0 }));
+          code.load('#labs/lab3c/region-heartbeat').handleRegionHeartbeat(cluster, info);
+          code.load('#labs/lab3c/balance-region').balanceRegion({ stores, regions: [info], maxReplicas: 3 });
+        },
+      };
+    },
+  ),
 });

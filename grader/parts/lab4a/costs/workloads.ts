@@ -6,6 +6,7 @@ import {
   UNRELATED,
   onRegion,
   prewritten,
+  regionRetention,
 } from '#grader/parts/scenarios/meters/metered-region';
 import { type Workload, type WorkloadDefinition, defineWorkloads, rowKey } from '#grader/costs/workload';
 import { committed, rolledBack } from '#grader/parts/scenarios/mvcc/records';
@@ -54,4 +55,20 @@ export const workloads: readonly Workload[] = defineWorkloads('lab4a', {
     [KEY, START],
     [MISSING, START],
   ]),
+  kept: regionRetention(
+    { function: 'getValue', round: 'a transaction that writes and reads a key' },
+    async (region, name, start) => {
+      const mvcc = region.code.load('#labs/lab4a/mvcc');
+      const key = bytesOf(name);
+      await region.store.update(start, [key], async (transaction) => {
+        mvcc.putValue(transaction, key, key);
+        mvcc.putWrite(transaction, key, start + 1n, { kind: WriteKind.Put, startTimestamp: start });
+        mvcc.deleteLock(transaction, key);
+      });
+      await region.store.read(start + 2n, async (transaction) => {
+        for (const read of [mvcc.getLock, mvcc.getValue, mvcc.currentWrite, mvcc.mostRecentWrite])
+          await read(transaction, key);
+      });
+    },
+  ),
 });

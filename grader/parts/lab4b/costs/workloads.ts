@@ -9,19 +9,25 @@ import {
   UNRELATED as unrelated,
   onRegion,
   prewritten,
+  regionRetention,
 } from '#grader/parts/scenarios/meters/metered-region';
 import { VALUE, type Workload, defineWorkloads, rowKey } from '#grader/costs/workload';
 import { bytesOf } from '#kit/bytes';
 import { CommitRequest, GetRequest, Op, PrewriteRequest } from '#kit/wire/kvrpc';
 
-function get({ requests }: MeteredRegion, key: string): Promise<unknown> {
-  return requests.kvGet(GetRequest.create({ key: bytesOf(key), version: START }));
+function get({ requests }: MeteredRegion, key: string, version = START): Promise<unknown> {
+  return requests.kvGet(GetRequest.create({ key: bytesOf(key), version }));
 }
 
-function prewrite({ requests }: MeteredRegion, keys: readonly string[]): Promise<unknown> {
+function prewrite(
+  { requests }: MeteredRegion,
+  keys: readonly string[],
+  startVersion = START,
+  primary = KEYS[0]!,
+): Promise<unknown> {
   const mutations = keys.map((key) => ({ op: Op.Put, key: bytesOf(key), value: bytesOf(VALUE) }));
   return requests.kvPrewrite(
-    PrewriteRequest.create({ mutations, primaryLock: bytesOf(KEYS[0]!), startVersion: START, lockTtl: 3_000 }),
+    PrewriteRequest.create({ mutations, primaryLock: bytesOf(primary), startVersion, lockTtl: 3_000 }),
   );
 }
 
@@ -111,4 +117,12 @@ export const workloads: readonly Workload[] = defineWorkloads('lab4b', {
       ),
     ),
   },
+  kept: regionRetention(
+    { function: 'kvCommit', round: 'a prewrite, a commit and a get' },
+    async (region, key, start) => {
+      await prewrite(region, [key], start, key);
+      await commit(region, [key], start);
+      await get(region, key, start + 2n);
+    },
+  ),
 });

@@ -9,6 +9,7 @@ import {
   UNRELATED as unrelated,
   onRegion,
   prewritten,
+  regionRetention,
 } from '#grader/parts/scenarios/meters/metered-region';
 import { type Workload, defineWorkloads, rowKey } from '#grader/costs/workload';
 import { rolledBack } from '#grader/parts/scenarios/mvcc/records';
@@ -22,8 +23,8 @@ const AFTER_EXPIRY = composeTimestamp({ physicalMs: 10_000, logical: 0 });
 const startOf = (number: number): bigint => START + BigInt(2 * number);
 const SEPARATE_LOCKS = KEYS.flatMap((key, i) => prewritten([key], startOf(i)));
 
-function scan({ requests }: MeteredRegion, start: string, limit: number): Promise<unknown> {
-  return requests.kvScan(ScanRequest.create({ startKey: bytesOf(start), limit, version: START }));
+function scan({ requests }: MeteredRegion, start: string, limit: number, version = START): Promise<unknown> {
+  return requests.kvScan(ScanRequest.create({ startKey: bytesOf(start), limit, version }));
 }
 
 function rollBack({ requests }: MeteredRegion, keys: readonly string[], startVersion = START): Promise<unknown> {
@@ -36,6 +37,10 @@ function check({ requests }: MeteredRegion, key: string, lockTs: bigint, current
 
 function resolve({ requests }: MeteredRegion, startVersion: bigint, commitVersion: bigint): Promise<unknown> {
   return requests.kvResolveLock(ResolveLockRequest.create({ startVersion, commitVersion }));
+}
+
+function lock({ store }: MeteredRegion, key: string, start: bigint): Promise<unknown> {
+  return store.update(start, [bytesOf(key)], async ({ batch }) => batch.push(...prewritten([key], start)));
 }
 
 const SCANS = 'docs/lab4c.md#keys-of-a-scan';
@@ -172,4 +177,15 @@ export const workloads: readonly Workload[] = defineWorkloads('lab4c', {
       region.meter.countConcurrent((i) => resolve(region, startOf(i), 0n), 'writes'),
     ),
   },
+  kept: regionRetention(
+    { function: 'kvResolveLock', round: 'two transactions that end, and a scan' },
+    async (region, key, start) => {
+      await lock(region, key, start);
+      await rollBack(region, [key], start);
+      await lock(region, key, start + 1n);
+      await check(region, key, start + 1n, start + 2n);
+      await resolve(region, start + 1n, start + 3n);
+      await scan(region, key, 1, start + 4n);
+    },
+  ),
 });

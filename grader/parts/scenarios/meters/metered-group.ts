@@ -6,7 +6,8 @@ import type { RaftDriver } from '#harness/scenario/raft/raft-driver';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry } from '#kit/raft/message';
 import { MemoryRaftStorage } from '#kit/raft/storage';
-import { type Message, MessageType } from '#kit/wire/raft';
+import { ConfChange, type ConfChangeV2, type Message, MessageType } from '#kit/wire/raft';
+import { retention } from '#grader/costs/retention/retention';
 import { type Counts, addCount } from '#grader/costs/units';
 import { type WorkloadDefinition, times } from '#grader/costs/workload';
 
@@ -14,6 +15,9 @@ const DATA = bytesOf('d'.repeat(200));
 
 /** A leader may announce each new commit index with appends, as etcd does. That doubles the messages. */
 export const WITH_COMMIT_MESSAGES = { messages: 2.5 };
+
+/** The options of a group that runs all of labs 2 and 3. */
+export const WITH_CHANGES = { usesReadies: true, sendsSnapshots: true, changesMembers: true };
 
 export interface MeteredGroupOptions extends Partial<Omit<MemberConfig, 'id' | 'members'>> {
   /** The number of members. Default: 3. */
@@ -65,6 +69,17 @@ export class MeteredGroup extends ScriptedGroup {
     }
   }
 
+  /** Proposes a change of the members on node 1, and delivers messages until all nodes have applied it. */
+  async change(wanted: ConfChange | ConfChangeV2): Promise<void> {
+    this.act(1, (node) =>
+      'changes' in wanted
+        ? node.proposeConfChangeV2(wanted)
+        : node.proposeConfChange(wanted, ConfChange.encode(wanted).finish()),
+    );
+    await this.settle();
+    await this.heartbeats(2);
+  }
+
   /** Node 3 is cut off while the others commit entries. */
   async leaveBehind(entries: number): Promise<void> {
     this.isolate(3);
@@ -77,6 +92,19 @@ export class MeteredGroup extends ScriptedGroup {
   /** Node 1 discards its applied entries, except for the last `kept`. */
   compactLeader(kept = 0): void {
     this.act(1, (node) => node.compact(node.status().applied - kept));
+  }
+
+  /** Ends a round of a long run, so that neither the logs nor the records of this group grow. */
+  endRound(): void {
+    for (const id of this.ids) {
+      const { node, disk } = this.driver(id);
+      const { log } = node.inspect();
+      // Without readies, nothing else marks entries as stable and applied.
+      if (!this.usesReadies) log.stable = log.applied = log.committed;
+      this.act(id, () => node.compact(log.applied));
+      if (disk.appliedIndex > disk.storage.truncated().index) disk.storage.truncate(disk.appliedIndex);
+    }
+    this.sent.length = 0;
   }
 
   /** What the readies ask of the hosts during `work`, and until no message is left. Needs `usesReadies`. */
@@ -100,12 +128,15 @@ export class MeteredGroup extends ScriptedGroup {
     return counts;
   }
 
-  /** Also counts how often messages go out and come back until node 1 has committed its whole log. */
-  async countRoundTrips(work: () => unknown): Promise<Counts> {
+  /** Also counts how often messages go out and come back until `isDone`: by default, until node 1 has committed its log. */
+  async countRoundTrips(
+    work: () => unknown,
+    isDone = (): boolean => this.status(1).commit >= this.status(1).lastIndex,
+  ): Promise<Counts> {
     let hops = 0;
     const counts = await this.count(() => {
       work();
-      for (; this.inFlight.length > 0 && this.status(1).commit < this.status(1).lastIndex; hops++)
+      for (; this.inFlight.length > 0 && !isDone(); hops++)
         for (let left = this.inFlight.length; left > 0; left--) this.deliver();
     });
     return { ...counts, 'round trips': Math.ceil(hops / 2) };
@@ -128,12 +159,30 @@ export function withLeader(
   options: Partial<MeteredGroupOptions>,
   use: (group: MeteredGroup) => Promise<Counts>,
 ): WorkloadDefinition['run'] {
-  return async (context, committed) => {
-    const group = await MeteredGroup.of(context, { committed, ...options });
-    await group.elect(1);
-    await group.heartbeats(2);
-    return use(group);
-  };
+  return async (context, committed) => use(await startLed(context, { committed, ...options }));
+}
+
+/** Defines a workload that looks for kept objects in a group that node 1 leads at first. */
+export function groupRetention(
+  about: Parameters<typeof retention>[0],
+  options: Partial<MeteredGroupOptions>,
+  round: (group: MeteredGroup, number: number) => Promise<void>,
+): WorkloadDefinition {
+  return retention(about, async (context) => {
+    const group = await startLed(context, { committed: 0, ...options });
+    return {
+      code: group.ids.map((id) => group.member(id).code),
+      state: () => group.ids.map((id) => group.driver(id).node.inspect()),
+      round: (number) => round(group, number).then(() => group.endRound()),
+    };
+  });
+}
+
+async function startLed(context: ScenarioContext, options: MeteredGroupOptions): Promise<MeteredGroup> {
+  const group = await MeteredGroup.of(context, options);
+  await group.elect(1);
+  await group.heartbeats(2);
+  return group;
 }
 
 function storageWith(members: readonly number[], committed: number, tail: readonly number[]): MemoryRaftStorage {

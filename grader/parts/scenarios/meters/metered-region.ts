@@ -4,6 +4,8 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeCode } from '#harness/scenario/node-code';
 import type { WriteBatch } from '#kit/engine';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+import { composeTimestamp } from '#kit/timestamp';
+import { retention } from '#grader/costs/retention/retention';
 import type { Counts } from '#grader/costs/units';
 import { VALUE, type WorkloadDefinition, numberedKeys, rowKey, times } from '#grader/costs/workload';
 
@@ -32,6 +34,7 @@ export const UNRELATED = 'older versions, other keys and other locks';
 export interface MeteredRegion {
   readonly code: NodeCode;
   readonly meter: DiskMeter;
+  readonly store: MvccStore;
   readonly requests: TransactionRequests;
   transaction(startTimestamp: bigint): MvccTransaction;
 }
@@ -41,16 +44,38 @@ export function onRegion(
   records: WriteBatch,
   use: (region: MeteredRegion) => Promise<Counts>,
 ): WorkloadDefinition['run'] {
-  return async (context: ScenarioContext, size: number) => {
-    const store = await MeteredStore.start(context, [...historyOf(size), ...records]);
-    const { code, engine, meter } = store;
-    const latched = latchedStore(store);
-    return use({
-      code,
-      meter,
-      requests: makeRequests((name, request) => loadHandler(code, name)(latched, request)),
-      transaction: (startTimestamp) => ({ reader: engine.snapshot(), startTimestamp, batch: [] }),
-    });
+  return async (context, size) => use(await startRegion(context, [...historyOf(size), ...records]));
+}
+
+/**
+ * Defines a workload that looks for kept objects in a region that is empty at first.
+ * @param round gets a new key, and a timestamp that is a second later than the last, so a cache may expire by age
+ */
+export function regionRetention(
+  about: Parameters<typeof retention>[0],
+  round: (region: MeteredRegion, key: string, start: bigint) => Promise<unknown>,
+): WorkloadDefinition {
+  return retention(about, async (context) => {
+    const region = await startRegion(context, []);
+    return {
+      code: [region.code],
+      state: () => [region.store],
+      round: (number) =>
+        round(region, rowKey(String(number)), composeTimestamp({ physicalMs: 1_000 * (1 + number), logical: 0 })),
+    };
+  });
+}
+
+async function startRegion(context: ScenarioContext, records: WriteBatch): Promise<MeteredRegion> {
+  const metered = await MeteredStore.start(context, records);
+  const { code, engine, meter } = metered;
+  const store = latchedStore(metered);
+  return {
+    code,
+    meter,
+    store,
+    requests: makeRequests((name, request) => loadHandler(code, name)(store, request)),
+    transaction: (startTimestamp) => ({ reader: engine.snapshot(), startTimestamp, batch: [] }),
   };
 }
 
