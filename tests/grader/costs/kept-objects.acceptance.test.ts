@@ -16,7 +16,7 @@ function measureKeeping(declarations: string): Promise<Measured> {
 test.each([
   ['a variable of the module', 'all', 'const all = []; const keep = (term) => all.push({ term })'],
   ['a set of numbers', 'all', 'const all = new Set(); const keep = (term) => all.add(term)'],
-  ['the keys of a record', 'all', 'const all = {}; const keep = (term) => (all[`t${term}`] = true)'],
+  ['the keys of a record', 'all', 'const all = {}; const keep = (term) => (all[term] = true)'],
   ['a closure', 'all', 'const keep = (() => { const all = []; return (term) => all.push(term); })()'],
   [
     'a private field',

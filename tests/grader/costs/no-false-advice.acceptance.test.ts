@@ -23,6 +23,9 @@ afterAll(() => pool.close());
 
 type TrueAdvice = readonly [part: string, name: string, unit: CostUnit];
 
+/** These rows are JSON, in which each byte of an image needs at least two digits. The second solution has them, too. */
+const JSON_ROWS: TrueAdvice = ['lab6a', 'encodeRow', 'bytes written'];
+
 /** The advice that is true, by solution. */
 const TRUE_ADVICE: Readonly<Record<string, TrueAdvice>> = {
   // These two send the missing entries again for each of 20 rejections after one lost append: 92,000 bytes for 12,200.
@@ -53,19 +56,21 @@ const TRUE_ADVICE: Readonly<Record<string, TrueAdvice>> = {
   'lab4c/status-checks-take-turns': ['lab4c', 'kvCheckTxnStatus', 'requests at once'],
   // It reads the whole region for each scan.
   'lab4c/scan-in-one-pass': ['lab4c', 'kvScan', 'records read'],
+  // These three never remove an item: a range for each version of a region, or a record of each commit.
+  'lab3b/module-state': ['lab3b', 'applyChangePeer', 'objects kept'],
+  'lab4b/module-state': ['lab4b', 'kvCommit', 'objects kept'],
+  'lab6c/commit-of-another-key': ['lab6c', 'RegionFeed.next', 'objects kept'],
+  'lab6a/other-formats': JSON_ROWS,
   // After 8 conflicts, it needs a transaction for each of 2,000 rows.
   'lab6b/batches-stay-small': ['lab6b', 'backfillIndex', 'transactions'],
 };
-
-/** The rows of the second solution are JSON, so each byte of an image becomes two hexadecimal digits. */
-const HEXADECIMAL_ROWS: TrueAdvice = ['lab6a', 'encodeRow', 'bytes written'];
 
 async function expectOnlyTrueAdvice(solution: string, folders: PartFolders, parts: readonly string[]): Promise<void> {
   const { advice, failures } = await measureOnly(pool, folders, parts);
   expect(failures).toEqual([]);
   const found = Object.entries(advice).map(([part, costs]) => [part, costs.function, costs.unit]);
   const expected = solution in TRUE_ADVICE ? [TRUE_ADVICE[solution]] : [];
-  expect(found).toEqual(solution === 'second solution' ? [...expected, HEXADECIMAL_ROWS] : expected);
+  expect(found).toEqual(solution === 'second solution' ? [...expected, JSON_ROWS] : expected);
 }
 
 const SOLUTIONS = [
