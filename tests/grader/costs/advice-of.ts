@@ -1,5 +1,5 @@
 import { EDITION } from '#grader/catalogue/course';
-import { measureCosts, planWorkloads } from '#grader/costs/measure-costs';
+import { type MeasureOptions, measureCosts, planWorkloads } from '#grader/costs/measure-costs';
 import type { GradePool } from '#grader/run/make-pool';
 import type { CostAdvice, Gain, TestResult } from '#grader/run/results';
 import type { PartFolders } from '#grader/worker/task';
@@ -18,12 +18,29 @@ export function measuredParts(folders: readonly string[]): string[] {
   return names.filter((name) => planWorkloads([name], EDITION).length > 0);
 }
 
-/** Runs only the measurements of the parts, without their graded tests. */
-export async function measureOnly(pool: GradePool, folders: PartFolders, parts: readonly string[]): Promise<Measured> {
+/** Whether the workload with this id looks for kept objects. */
+export function countsKeptObjects(id: string): boolean {
+  return id.includes('/costs/kept');
+}
+
+/**
+ * Runs only the measurements of the parts, without their graded tests.
+ * @param isWanted gets the id of each workload
+ */
+export async function measureOnly(
+  pool: GradePool,
+  folders: PartFolders,
+  parts: readonly string[],
+  isWanted: (id: string) => boolean = () => true,
+): Promise<Measured> {
+  // A workload with a known result does not run, and one without a verdict gives no advice.
+  const known: MeasureOptions['known'] = {
+    of: ({ test: { id } }) => (isWanted(id) ? undefined : ({ id, verdict: 'unknown' } as TestResult)),
+  };
   const code = { course: EDITION, solution: { name: 'measured', folder: '' }, assumed: new Set<string>() };
   const results: TestResult[] = [];
   const cache = { save: (_: unknown, measured: readonly TestResult[]) => void results.push(...measured) };
-  const found = [...(await measureCosts(parts, { pool, folders, code, cache }))];
+  const found = [...(await measureCosts(parts, { pool, folders, code, known, cache }))];
   const advice = found.flatMap(([part, { costs }]) => (costs ? [[part, costs] as const] : []));
   const gains = found.flatMap(([, ofPart]) => ofPart.gains ?? []);
   const failures = results.flatMap(({ id, failure }) =>

@@ -1,6 +1,7 @@
 /**
  * Goal: a solution of reasonable cost gets no advice. Method: run only the measurements on every correct solution that
  * we have. Each workload must also run to its end, because one that fails gives no advice either.
+ * `no-false-advice.grader.test.ts` has the slower rest for the variations.
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +16,7 @@ import type { PartFolders } from '#grader/worker/task';
 import { PROGRAMS } from '#tools/release/releases';
 
 import { VARIATIONS, withVariations } from '../variations';
-import { measureOnly, measuredParts } from './advice-of';
+import { countsKeptObjects, measureOnly, measuredParts } from './advice-of';
 
 let pool: GradePool;
 beforeAll(() => (pool = makePool(1)));
@@ -56,17 +57,18 @@ const TRUE_ADVICE: Readonly<Record<string, TrueAdvice>> = {
   'lab4c/status-checks-take-turns': ['lab4c', 'kvCheckTxnStatus', 'requests at once'],
   // It reads the whole region for each scan.
   'lab4c/scan-in-one-pass': ['lab4c', 'kvScan', 'records read'],
-  // These three never remove an item: a range for each version of a region, or a record of each commit.
-  'lab3b/module-state': ['lab3b', 'applyChangePeer', 'objects kept'],
-  'lab4b/module-state': ['lab4b', 'kvCommit', 'objects kept'],
-  'lab6c/commit-of-another-key': ['lab6c', 'RegionFeed.next', 'objects kept'],
   'lab6a/other-formats': JSON_ROWS,
   // After 8 conflicts, it needs a transaction for each of 2,000 rows.
   'lab6b/batches-stay-small': ['lab6b', 'backfillIndex', 'transactions'],
 };
 
-async function expectOnlyTrueAdvice(solution: string, folders: PartFolders, parts: readonly string[]): Promise<void> {
-  const { advice, failures } = await measureOnly(pool, folders, parts);
+async function expectOnlyTrueAdvice(
+  solution: string,
+  folders: PartFolders,
+  parts: readonly string[],
+  isWanted?: (id: string) => boolean,
+): Promise<void> {
+  const { advice, failures } = await measureOnly(pool, folders, parts, isWanted);
   expect(failures).toEqual([]);
   const found = Object.entries(advice).map(([part, costs]) => [part, costs.function, costs.unit]);
   const expected = solution in TRUE_ADVICE ? [TRUE_ADVICE[solution]] : [];
@@ -100,5 +102,6 @@ test.each(MEASURED)('the variation $id gets no false advice', (variation) => {
   // An expensive function also makes its callers expensive.
   const users = variation.id in TRUE_ADVICE ? [] : (USERS[variation.folder] ?? []);
   const parts = measuredParts([variation.folder, ...users]);
-  return withVariations([variation], (folders) => expectOnlyTrueAdvice(variation.id, folders, parts));
+  const isQuick = (id: string): boolean => !countsKeptObjects(id);
+  return withVariations([variation], (folders) => expectOnlyTrueAdvice(variation.id, folders, parts, isQuick));
 });

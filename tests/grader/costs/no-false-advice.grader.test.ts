@@ -1,0 +1,45 @@
+/**
+ * Goal: no variation gets false advice about kept objects, or in an optional lab that runs its code. Method: that of
+ * `no-false-advice.acceptance.test.ts`, with the workloads that it leaves out.
+ */
+import { type GradePool, makePool } from '#grader/run/make-pool';
+
+import { VARIATIONS, withVariations } from '../variations';
+import { countsKeptObjects, measureOnly, measuredParts } from './advice-of';
+
+let pool: GradePool;
+beforeAll(() => (pool = makePool(1)));
+afterAll(() => pool.close());
+
+/** These never remove an item: a range for each version of a region, or a record of each commit. */
+const HOLDERS: Readonly<Record<string, string>> = {
+  'lab3b/module-state': 'ranges',
+  'lab4b/module-state': 'succeeded',
+  'lab6c/commit-of-another-key': 'commits',
+};
+
+const RAFT_OF_LAB5 = ['lab5a', 'lab5b', 'lab5c'];
+
+/** The later folders whose workloads run the code of a folder. */
+const USERS: Readonly<Record<string, readonly string[]>> = {
+  lab2a: ['lab2c', 'lab3a', ...RAFT_OF_LAB5, 'lab5d'],
+  lab2c: ['lab3a', 'lab5c'],
+  lab3a: RAFT_OF_LAB5,
+  lab4a: ['lab4b', 'lab4c'],
+  lab6a: ['lab6b'],
+};
+
+const MEASURED = VARIATIONS.filter(({ folder }) => measuredParts([folder]).length > 0);
+
+test.each(MEASURED)('the variation $id gets no false advice', async (variation) => {
+  const { id, folder } = variation;
+  const parts = measuredParts([folder, ...(USERS[folder] ?? [])]);
+  const isWanted = (workload: string): boolean =>
+    countsKeptObjects(workload) || (/^lab[56]/.test(workload) && !workload.startsWith(folder));
+  const { advice, failures } = await withVariations([variation], (folders) =>
+    measureOnly(pool, folders, parts, isWanted),
+  );
+  expect(failures).toEqual([]);
+  const found = Object.entries(advice).map(([part, { unit, holder }]) => [part, unit, holder]);
+  expect(found).toEqual(id in HOLDERS ? [[folder, 'objects kept', HOLDERS[id]]] : []);
+});
