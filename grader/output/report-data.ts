@@ -42,6 +42,7 @@ export function reportData(
   const events = isScripted ? withoutIdle(reportEvents(part)) : reportEvents(part);
   const { topic, headline } = recordOf(property);
   const replay = replayed === undefined ? '' : replayCommand(replayed, code);
+  const docs = docsOf(test, property, course, explained.cause, run.checkedCalls?.clues[0]);
   const report = {
     title: test.title,
     headline: verdict === 'violation' ? headline : undefined,
@@ -58,7 +59,7 @@ export function reportData(
     stack: explained.stack,
     references: [explained.subject?.references, test.references].filter(Boolean).join('; '),
     // Only the author's page gets another name here. The report makes a command or a link of any other path.
-    docs: pagePaths(docsOf(test, property, course, explained.cause), course, { isInstalled: false }),
+    docs: pagePaths(docs, course, { isInstalled: false }),
     replay,
     // The debugger can show only simulated stores, and only in the tests that a page can load.
     debug:
@@ -85,7 +86,7 @@ export function reportData(
   const when = clauseStep === undefined ? {} : { step: clauseStep };
   const failure = {
     ...explained,
-    docs: docsOf(test, property, course, explained.cause),
+    docs,
     rule: property,
     clause: failedClause(run),
     earlierTest: run.earlierTest,

@@ -115,7 +115,7 @@ function failureOf(run: TestRun, { code, replayed, reportOf }: AboutRun): TestFa
     ...(stack && { stack }),
     ...whereInTest(test, smallest.failure, code),
     replay: replayCommand(replayedRun(test.id, seed, replayed), code),
-    docs: docsOf(test, property, code.course, cause),
+    docs: docsOf(test, property, code.course, cause, run.checkedCalls?.clues[0]),
     references: test.references,
     report: reportOf(run),
     eventsShrunk: run.effort === 'full' ? (run.explanation?.eventsShrunk ?? null) : null,

@@ -14,7 +14,9 @@ export type Detail =
   /** A reader or an iterator that stays open. */
   | 'open handles'
   /** In lab3c, the balancer omits a move that would make the source and the target equally full. */
-  | 'boundary of the tolerance';
+  | 'boundary of the tolerance'
+  /** In lab5, a lease, a promise or the ignoring of requests is safe, but shorter or longer than the page allows. */
+  | 'safe durations';
 
 /** The details that a test does not check. */
 export type Overlooked = readonly Detail[];

@@ -13,6 +13,8 @@ export interface Clause {
   readonly exam?: ExamNote;
   /** Set it if each way to break the clause breaks this rule. Otherwise use `underCourseRule`. */
   readonly courseRule?: CourseRule;
+  /** The section that the failure links to instead of that of its property: `lab5c#leaving-automatically`. */
+  readonly section?: string;
   /** Set it if each way to break the clause is this detail. A test that overlooks the detail ignores the clause. */
   readonly detail?: Detail;
   /** Set it if correct calls break their clauses in the state that this mistake leaves. The checks end at it. */

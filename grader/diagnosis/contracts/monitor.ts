@@ -294,9 +294,14 @@ class CheckedCall extends WatchedEnding implements Call {
     monitor.broken.set(text, { text, name: checked.name, place: checked.place(), callsBefore, isEcho });
   }
 
-  private mark({ broken, hint, exam, courseRule }: Clause, values: Values, effect: Effect | undefined): void {
+  private mark({ broken, hint, exam, courseRule, section }: Clause, values: Values, effect: Effect | undefined): void {
     const claim = `\`${this.checked.name}\` ${broken}`;
-    const clause = { given: this.describeInputs(), comparison: comparisonOf(values), hint };
+    const clause = {
+      given: this.describeInputs(),
+      comparison: comparisonOf(values),
+      hint,
+      ...(section && { section }),
+    };
     this.monitor.examNote = exam && { ...exam, ...this.examState };
     this.monitor.brokenCall = this.start;
     this.monitor.clues = [

@@ -4,18 +4,21 @@ import { anchorOf } from '#grader/catalogue/properties';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { findPageWith } from '#grader/next/lesson-page';
 import { anchorOfName, slug } from '#grader/next/slug';
+import type { Clue } from '#harness/report/story/clue';
 import type { Cause } from '#harness/verdict/cause';
 import { PARTS, lessonFiles, pageFile } from '#kit/parts';
 
 /**
  * Returns the page and heading that explain `property`: `docs/lab1.md#durability`. If the property has no section,
  * returns the test's own section.
+ * @param mark the first clue of the contracts. A broken clause may name a section of its own
  */
 export function docsOf(
   { id, docsAnchor, origin }: GradedTest,
   property: string,
   course: Course,
   cause?: Cause,
+  mark?: Clue,
 ): string {
   const suite = course.suiteOfTest(id)!;
   const isExtra = origin !== undefined;
@@ -24,7 +27,8 @@ export function docsOf(
   if (withHeading !== undefined) return `${withHeading}#${anchorOfName(property)}`;
   // A loop that reaches a limit of the run is endless or wasteful, whatever the test is about.
   const explained = cause?.kind === 'endless loop' ? 'spinning' : property;
-  const [page, heading] = anchorOf(explained, suite.page)?.split('#') ?? [];
+  const ofClause = mark?.kind === 'clause' ? mark.section : undefined;
+  const [page, heading] = (ofClause ?? anchorOf(explained, suite.page))?.split('#') ?? [];
   if (page !== undefined && fits(page, suite, isExtra)) return `${pageFile({ page })}#${heading}`;
   const withSection = findPageWith(docsAnchor, suite);
   // The test may be older than our page. It then leads to the title, like a test that names no section.

@@ -16,6 +16,8 @@ export interface BrokenClause extends Omit<LineClue, 'kind' | 'claim' | 'isOfFun
   /** A question about the clause. */
   readonly hint: string;
   readonly courseRule?: CourseRule | undefined;
+  /** See `Clause.section`. */
+  readonly section?: string;
   /** Whether the call is known to precede the one that the finding describes. Default: false. */
   readonly isEarlier?: boolean;
   /** The line of the write, the message or the other call that has broken the clause. */

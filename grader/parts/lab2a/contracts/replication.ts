@@ -75,7 +75,7 @@ const NAMES_CANDIDATE: Clause = {
 };
 
 /** The code of a `TypeKVError`, or the name of another error. */
-function showError(error: unknown): string {
+export function showError(error: unknown): string {
   return (error as TypeKVError | undefined)?.code ?? (error instanceof Error ? error.name : String(error));
 }
 

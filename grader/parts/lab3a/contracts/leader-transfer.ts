@@ -1,6 +1,6 @@
 import type { Call, Clause, Contracts } from '#grader/diagnosis/contracts/contract';
 import { canResume, describeProgress, expectAppends } from '#grader/parts/lab2a/contracts/leading';
-import { describeMarks, entriesIn, lastPosition } from '#grader/parts/scenarios/raft/log-facts';
+import { describeMarks, findUnappliedChange, lastPosition } from '#grader/parts/scenarios/raft/log-facts';
 import {
   BESIDES_APPENDS,
   type Before,
@@ -147,7 +147,7 @@ export const LEADER_TRANSFER: Contracts<typeof LeaderTransfer> = {
 
   handleTimeoutNow(call, state) {
     const { config, role, members, log } = state;
-    const change = entriesIn(log, log.applied, log.committed).find((each) => each.entryType !== EntryType.EntryNormal);
+    const change = findUnappliedChange(log);
     if (change?.entryType === EntryType.EntryConfChangeV2) return;
     // A candidate may ignore the message, and `mayCampaign` may wait for a snapshot.
     if (role === 'candidate' || state.pendingSnapshot !== undefined) return;

@@ -2,7 +2,7 @@ import { type Call, type Clause, type Contracts, underCourseRule } from '#grader
 import { expectTickCounted } from '#grader/parts/lab2a/contracts/election';
 import { expectHeartbeats, watchRecognition } from '#grader/parts/lab2a/contracts/heartbeats';
 import { REPLICATING, expectAppends, expectCommit, expectWindow } from '#grader/parts/lab2a/contracts/leading';
-import { describeMarks, entriesIn, knownTerm } from '#grader/parts/scenarios/raft/log-facts';
+import { describeMarks, entriesIn, findUnappliedChange, knownTerm } from '#grader/parts/scenarios/raft/log-facts';
 import {
   BESIDES_APPENDS,
   type Before,
@@ -32,7 +32,7 @@ import type { RaftState } from '#kit/raft/state';
 import { type ConfChange, ConfChangeType, EntryType, type Message, MessageType } from '#kit/wire/raft';
 import type * as Membership from '#labs/lab3a/membership';
 
-const ONE_AT_A_TIME: Clause = {
+export const ONE_AT_A_TIME: Clause = {
   broken: 'did not refuse a change, although an earlier change may still be unapplied',
   hint: 'When does the previous change take effect on the leader?',
   exam: {
@@ -59,7 +59,7 @@ const ACCEPTS_CHANGE: Clause = {
     question: 'What happens to the proposal?',
   },
 };
-const REMEMBERS_CHANGE: Clause = {
+export const REMEMBERS_CHANGE: Clause = {
   broken: 'left a wrong value in `pendingConfIndex`',
   hint: 'The next change must wait for every entry that could be a change. Which is the last such entry?',
   exam: {
@@ -72,11 +72,11 @@ const CHANGES_MEMBERS: Clause = {
   broken: 'left the wrong ids in `members`',
   hint: 'Who is a member now, and in which order? Does your code work for every role, and for a repeated change?',
 };
-const TRACKS_MEMBERS: Clause = {
+export const TRACKS_MEMBERS: Clause = {
   broken: 'did not keep exactly one `Progress` object for each current member',
   hint: 'To whom does the leader send entries from now on, and whose responses count?',
 };
-const PROBES_NEW_MEMBER: Clause = {
+export const PROBES_NEW_MEMBER: Clause = {
   broken: 'gave the new member a wrong `Progress` object',
   hint: 'What does the leader know about the log of the new member, and has that member had time to respond?',
 };
@@ -207,7 +207,7 @@ export const MEMBERSHIP: Contracts<typeof Membership> = {
 
   mayCampaign(call, state) {
     const { config, members, log } = state;
-    const change = entriesIn(log, log.applied, log.committed).find((each) => each.entryType !== EntryType.EntryNormal);
+    const change = findUnappliedChange(log);
     if (change?.entryType === EntryType.EntryConfChangeV2) return;
     call.given(
       () =>

@@ -164,8 +164,9 @@ async function keepsLeader(context: ScenarioContext): Promise<void> {
   for (const random of [(bound: number): number => bound - 1, (): number => 0]) {
     const group = await PreVoteGroup.start(context, { size: 3, onlyAnswering: [1], random, storage });
     group.responsesTo(1, heartbeat({ from: 2, to: 1, term: TERM }));
-    if (group.driver(1).node.inspect().electionTimeout <= ELECTION_TICKS) continue;
-    group.tick(1, ELECTION_TICKS);
+    const { electionTimeout } = group.driver(1).node.inspect();
+    if (electionTimeout <= ELECTION_TICKS + 1) continue;
+    group.tick(1, electionTimeout - 1);
     for (const question of QUESTIONS) expectAnswer(group, 3, question);
     return;
   }

@@ -29,7 +29,7 @@ import { describeConfChange, makeMessage } from '#kit/raft/message';
 import { type ConfChange, type Message, MessageType } from '#kit/wire/raft';
 
 import { PreVoteChecker, type Subject } from './pre-vote-checker';
-import { PRE_VOTE_CONFIG, preVote, yesTo } from './pre-vote-group';
+import { PRE_VOTE_CONFIG, isNearEndOfIgnoring, preVote, yesTo } from './pre-vote-group';
 
 const INPUTS = purpose('pre-vote: drawn inputs');
 const RUNS = 24;
@@ -263,6 +263,7 @@ class DrawnInputs {
     // The test of pre-vote responses runs before the student has written `ignoresCampaign`, so that function may still
     // return false.
     if (isProtected && subject !== 'ignoring' && subject !== 'transferring') return;
+    if (isNearEndOfIgnoring(node.state)) return;
     const from = this.anySender();
     const context = draws.oneOf([
       EMPTY_BYTES,

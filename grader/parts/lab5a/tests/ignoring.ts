@@ -18,13 +18,26 @@ export const ignoring = gradedTest('lab5a', 'ignore-requests', {
   title:
     'A leader, and a node that hears from one, ignore vote requests and pre-votes; ' +
     'a node without a leader answers them',
-  points: 8,
+  points: 6,
   references: thesis('section 4.2.3'),
   docsAnchor: 'ignored-requests',
   async run(context) {
     for (const part of [whileThereIsALeader, leaderForALongTime, silentLeader, noLeader]) await context.part(part);
     await checkDrawnInputs(context, 'ignoring');
     for (const id of [1, 2]) await context.part(() => askedForLong(context, id));
+  },
+});
+
+/** One tick more or less does no harm, so only this small test demands the exact number. */
+export const ignoringEnds = gradedTest('lab5a', 'ignoring-ends', {
+  title: 'A follower ignores requests for exactly electionTicks ticks after it has heard from its leader',
+  points: 2,
+  seeds: 1,
+  references: thesis('section 4.2.3'),
+  docsAnchor: 'ignored-requests',
+  async run(context) {
+    await context.part(() => whileThereIsALeader(context, ELECTION_TICKS - 1));
+    await context.part(() => silentLeader(context, ELECTION_TICKS));
   },
 });
 
@@ -41,12 +54,12 @@ function requests(group: PreVoteGroup, from: number, to: number): readonly Messa
   });
 }
 
-async function whileThereIsALeader(context: ScenarioContext): Promise<void> {
+async function whileThereIsALeader(context: ScenarioContext, lastTick = ELECTION_TICKS - 2): Promise<void> {
   const group = await PreVoteGroup.led(context, { ...GROUP, random: () => 0 });
   expectIgnored(group, 3, 1, 'Node 1 leads');
-  for (let ticks = 0; ticks < ELECTION_TICKS; ticks++) {
+  for (let ticks = 0; ticks <= lastTick; ticks++) {
     expectIgnored(group, 3, 2, `Node 2 heard from its leader ${quantity(ticks, 'tick')} ago`);
-    if (ticks < ELECTION_TICKS - 1) group.tick(2);
+    if (ticks < lastTick) group.tick(2);
   }
 }
 
@@ -93,16 +106,12 @@ async function askedForLong(context: ScenarioContext, to: number): Promise<void>
   group.expect(to, { role, term, leader: 1 }, PROPERTY, what(ticks));
 }
 
-async function silentLeader(context: ScenarioContext): Promise<void> {
+async function silentLeader(context: ScenarioContext, ticks = ELECTION_TICKS + 1): Promise<void> {
   for (const position of [0, 1, 2, 3]) {
     // Use the longest timeout, so that node 2 does not start its own pre-vote.
     const group = await PreVoteGroup.led(context, { ...GROUP, random: (bound) => bound - 1 });
-    group.tick(2, ELECTION_TICKS);
-    expectAnswered(
-      group,
-      requests(group, 3, 2)[position]!,
-      `Node 2 has not heard from its leader for ${ELECTION_TICKS} ticks`,
-    );
+    group.tick(2, ticks);
+    expectAnswered(group, requests(group, 3, 2)[position]!, `Node 2 has not heard from its leader for ${ticks} ticks`);
   }
 }
 

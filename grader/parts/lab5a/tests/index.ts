@@ -1,3 +1,4 @@
+import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import type { FreeRun } from '#grader/catalogue/free-run-size';
 import { runRaftNodes } from '#grader/parts/scenarios/free-run/raft-nodes';
@@ -7,7 +8,7 @@ import { answering } from './answering';
 import { asking } from './asking';
 import { counting } from './counting';
 import { explored } from './exploration';
-import { ignoring } from './ignoring';
+import { ignoring, ignoringEnds } from './ignoring';
 import { mixedGroups } from './mixed-groups';
 import { otherTerms } from './other-terms';
 import { PRE_VOTE_CONFIG } from './pre-vote-group';
@@ -16,11 +17,12 @@ import { simulatedReturn } from './simulated-return';
 import { simulatedPreVote } from './simulation';
 import { transferring } from './transferring';
 
-export const tests: readonly GradedTest[] = withRaftPadding([
+const PADDED = withRaftPadding([
   answering,
   asking,
   counting,
   ignoring,
+  ignoringEnds,
   returning,
   transferring,
   otherTerms,
@@ -29,5 +31,7 @@ export const tests: readonly GradedTest[] = withRaftPadding([
   explored,
   simulatedPreVote,
 ]);
+
+export const tests: readonly GradedTest[] = checkDetailsOnlyIn({ 'safe durations': [ignoringEnds] }, PADDED);
 
 export const freeRun: FreeRun = (context, size) => runRaftNodes(context, size, PRE_VOTE_CONFIG);

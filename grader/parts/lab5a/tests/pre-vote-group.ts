@@ -185,3 +185,8 @@ export function receivers(messages: readonly Message[]): string {
       .join(', ') || 'none'
   );
 }
+
+/** Whether a follower stops ignoring requests at its next tick, or has just stopped. See the test `ignoring-ends`. */
+export function isNearEndOfIgnoring({ role, leader, electionElapsed, config }: RaftState): boolean {
+  return role !== 'leader' && leader !== 0 && [0, 1].includes(config.electionTicks - electionElapsed);
+}

@@ -11,7 +11,8 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 
-import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, MAX_DRIFT, TICK_MS } from './lease-group';
+import { promiseBounds, reliableLeaseMs } from './durations';
+import { LEASE_MS_MAX, LeaseGroup, MAX_DRIFT, TICK_MS } from './lease-group';
 
 const PROPERTY = 'clock drift';
 
@@ -26,6 +27,8 @@ const WITHIN: readonly Clocks[] = [
   { leader: 1000 * (1 - MAX_DRIFT), others: 1000 * (1 + MAX_DRIFT) },
 ];
 const ABOVE: Clocks = { leader: 500, others: 1000 };
+/** The time between the end of the promises and a new leader's first commit is less than this. */
+const ELECTION_MS = 2 * TICK_MS;
 
 export const clockDrift = gradedTest('lab5b', 'clock-drift', {
   title:
@@ -65,14 +68,18 @@ async function leaseIsSafe(context: ScenarioContext, clocks: Clocks): Promise<vo
  * solution: by its own clock the lease is still valid.
  */
 async function leaseFails(context: ScenarioContext): Promise<void> {
-  const { isOld, what, leaderMs } = await readWhileReplaced(context, ABOVE, true);
+  const { isOld, what, leaderMs, group } = await readWhileReplaced(context, ABOVE, true);
+  const node = group.member(1);
+  const promisesEndMs = (promiseBounds(node).overMs * ABOVE.leader) / ABOVE.others;
   check(
-    leaderMs < LEASE_MS_MIN,
+    leaderMs < promisesEndMs + ELECTION_MS,
     'promises',
     () =>
       `${what}, but only after ${leaderMs.toFixed(1)} ms on the clock of node 1. ` +
       'Expected an election as soon as the promises have ended.',
   );
+  // With a very short lease, even this clock is safe. Only `lease-length` judges the length.
+  if (leaderMs > reliableLeaseMs(node)) return;
   const message = (): string =>
     `${what}. The clock of node 1 is much slower than the maximum drift allows, and shows that its lease still ` +
     'lasts. Expected that it answers without asking, found no answer.';
@@ -88,6 +95,7 @@ interface Replacement {
    */
   readonly leaderMs: number;
   readonly what: string;
+  readonly group: LeaseGroup;
 }
 
 async function readWhileReplaced(
@@ -126,5 +134,5 @@ async function readWhileReplaced(
     'elected leader',
     () => `Node 1 was cut off. Expected that node ${next} leads and commits an entry, found:\n${group.describe()}`,
   );
-  return { isOld, leaderMs, what };
+  return { isOld, leaderMs, what, group };
 }

@@ -36,6 +36,7 @@ import { MANY } from '#harness/scenario/padding';
 import { quantity } from '#kit/quantity';
 
 import { DrawnClock, readContexts } from './drawn-clock';
+import { describeTiming, reliableLeaseMs } from './durations';
 import { READ_CONFIG } from './read-group';
 
 const INPUTS = purpose('reads: drawn inputs of a leader');
@@ -104,6 +105,8 @@ class DrawnLeader {
   private heartbeats: Message[] = [];
   /** The nodes that have never been members. */
   private readonly unused: number[];
+  /** A lease is still valid this many milliseconds after the start of the round that granted it. */
+  private readonly leaseLastsMs: number;
 
   constructor(
     private readonly node: NodeAmongFakes,
@@ -112,6 +115,7 @@ class DrawnLeader {
     private readonly property: Property,
   ) {
     this.unused = NODE_IDS.filter((id) => !node.state.members.includes(id));
+    this.leaseLastsMs = reliableLeaseMs(node.member(node.id), clock);
   }
 
   elect(): void {
@@ -233,7 +237,7 @@ class DrawnLeader {
     const times = [
       clock.ms + 1,
       clock.ms + clock.lease.tickMs,
-      beganAt + clock.leaseLastsMs,
+      beganAt + this.leaseLastsMs,
       beganAt + clock.leaseOverMs,
     ];
     this.waitUntil(draws.oneOf(times));
@@ -243,7 +247,7 @@ class DrawnLeader {
     const { clock } = this;
     clock.ms = Math.max(clock.ms, ms);
     for (const beganAt of [this.leaseBeganAt, this.round?.beganAt ?? -Infinity])
-      if (clock.ms > beganAt + clock.leaseLastsMs) clock.ms = Math.max(clock.ms, beganAt + clock.leaseOverMs);
+      if (clock.ms > beganAt + this.leaseLastsMs) clock.ms = Math.max(clock.ms, beganAt + clock.leaseOverMs);
   }
 
   /**
@@ -373,7 +377,7 @@ class DrawnLeader {
     return (
       this.node.state.config.lease !== null &&
       !this.hasTransferred &&
-      this.clock.ms <= this.leaseBeganAt + this.clock.leaseLastsMs
+      this.clock.ms <= this.leaseBeganAt + this.leaseLastsMs
     );
   }
 
@@ -468,7 +472,7 @@ class DrawnLeader {
       ];
       if (config.lease !== null) {
         sentences.push(
-          `${clock.describe()}, so a lease still lasts after ${clock.leaseLastsMs} ms and is over after ` +
+          `${describeTiming(clock)}, so the lease still lasts after ${this.leaseLastsMs} ms and is over after ` +
             `${clock.leaseOverMs.toFixed(2)} ms`,
         );
         if (round !== undefined) sentences.push(`The round began ${ago(round.beganAt)}`);

@@ -18,7 +18,7 @@ import { type Message, MessageType } from '#kit/wire/raft';
 
 import { DrawnClock } from './drawn-clock';
 import { DrawnFollower } from './drawn-follower';
-import { canLeaseLast } from './lease-group';
+import { canLeaseLast, describeTiming, promiseBounds, roundMs } from './durations';
 
 const PROMISES = purpose('promises: drawn inputs');
 const RUNS = 12;
@@ -49,14 +49,17 @@ export function checkDrawnPromises(context: ScenarioContext, property: Property)
       lease: clock.lease,
     });
     const { node } = follower;
+    const { holdsMs, overMs } = promiseBounds(node.member(node.id));
     let promisedAt = clock.ms;
     const answerHeartbeat = (): void => {
       follower.heartbeat();
       promisedAt = clock.ms;
     };
     const wait = (): void => {
-      const end = promisedAt + clock.promiseMs;
-      clock.ms = Math.max(clock.ms, draws.oneOf([clock.ms + 1, clock.ms + 3, end - 0.5, end]));
+      const [lastMoment, firstAfter] = [promisedAt + holdsMs - 0.5, promisedAt + overMs];
+      clock.ms = Math.max(clock.ms, draws.oneOf([clock.ms + 1, clock.ms + 3, lastMoment, firstAfter]));
+      // Only the test `lease-length` judges the time in between.
+      if (clock.ms > lastMoment) clock.ms = Math.max(clock.ms, firstAfter);
     };
     const win = (): void =>
       node.peers.forEach((from) => node.step(node.id, vote({ from, to: node.id, term: node.state.term })));
@@ -72,12 +75,12 @@ export function checkDrawnPromises(context: ScenarioContext, property: Property)
       }
       const message = drawMessage(follower, draws);
       const isRequest = REQUESTS.includes(message.msgType) && message.context !== TRANSFER_CONTEXT;
-      const expected = isRequest && clock.ms < promisedAt + clock.promiseMs;
+      const expected = isRequest && clock.ms < promisedAt + holdsMs;
       const found = node.member(node.id).code.load('#labs/lab5b/lease').ignoresForPromise(node.state, message);
       const describe = (): string => {
         const { role, term, vote: voted, members } = node.state;
-        const elapsedMs = clock.ms - promisedAt;
-        const promise = `Node ${node.id} started or answered a heartbeat ${elapsedMs} ms ago. ${clock.describe()}`;
+        const elapsedMs = roundMs(clock.ms - promisedAt);
+        const promise = `Node ${node.id} started or answered a heartbeat ${elapsedMs} ms ago. ${describeTiming(clock)}`;
         const arrival =
           `Node ${message.from} sends it ${withArticle(messageName(message.msgType))} message ` +
           `of term ${message.term} with ${describeContext(message)}`;

@@ -1,8 +1,10 @@
+import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { withRaftPadding } from '#grader/parts/scenarios/raft/long-queue';
 
 import { clockDrift } from './clock-drift';
 import { followers } from './followers';
+import { leaseLength } from './lease-length';
 import { leases } from './leases';
 import { newLeader } from './new-leader';
 import { promises } from './promises';
@@ -13,12 +15,13 @@ import { simulatedReads } from './simulated-reads';
 import { linearizableReads, readsWithoutWrites } from './stores';
 import { transferring } from './transferring';
 
-export const tests: readonly GradedTest[] = withRaftPadding([
+const PADDED = withRaftPadding([
   rounds,
   sharing,
   newLeader,
   replacedLeader,
   followers,
+  leaseLength,
   leases,
   promises,
   clockDrift,
@@ -27,3 +30,5 @@ export const tests: readonly GradedTest[] = withRaftPadding([
   simulatedReads,
   linearizableReads,
 ]);
+
+export const tests: readonly GradedTest[] = checkDetailsOnlyIn({ 'safe durations': [leaseLength] }, PADDED);

@@ -2,33 +2,20 @@ import { ELECTION_TICKS } from '#grader/parts/scenarios/raft/scripted-group';
 import type { ScriptedMember } from '#grader/parts/scenarios/raft/scripted-member';
 import type { ScenarioContext } from '#harness/scenario/context';
 
-import { MARGIN_MS } from './drawn-clock';
+import { allowedDurations } from './durations';
 import { ReadGroup, type ReadGroupOptions, startMembers } from './read-group';
 
 export const TICK_MS = 10;
 export const MAX_DRIFT = 0.1;
 
+const ALLOWED = allowedDurations({
+  electionTicks: ELECTION_TICKS,
+  lease: { now: () => 0, tickMs: TICK_MS, maxDrift: MAX_DRIFT },
+});
 /** How long a follower promises not to vote after a heartbeat, measured on its own clock. */
-export const PROMISE_MS = (ELECTION_TICKS - 1) * TICK_MS;
+export const PROMISE_MS = ALLOWED.promiseMs;
 /** The longest safe lease, on the leader's clock: a little more than 73 ms. */
-export const LEASE_MS_MAX = (PROMISE_MS / (1 + MAX_DRIFT)) * (1 - MAX_DRIFT);
-/**
- * The shortest lease that the tests accept. The lab page allows a lease to be one tick shorter than the longest safe
- * one.
- */
-export const LEASE_MS_MIN = LEASE_MS_MAX - TICK_MS;
-
-/**
- * Whether a leader with the code of this node can still have its lease, `elapsedMs` after the node's promise. The
- * solution's own `leaseMs` decides, because a short promise is safe with a lease that is short too.
- */
-export function canLeaseLast({ code, driver }: ScriptedMember, elapsedMs: number): boolean {
-  const state = driver.node.inspect();
-  const drift = state.config.lease!.maxDrift;
-  const [slowestRate, fastestRate] = [1 - drift, 1 + drift];
-  const onSlowestClockMs = (elapsedMs / fastestRate) * slowestRate;
-  return onSlowestClockMs + MARGIN_MS < code.load('#labs/lab5b/lease').leaseMs(state);
-}
+export const LEASE_MS_MAX = ALLOWED.leaseMsMax;
 
 export interface LeaseOptions extends ReadGroupOptions {
   /** The speed of a node's clock, relative to real time. Default: 1. */

@@ -11,24 +11,23 @@ import { type Message, MessageType } from '#kit/wire/raft';
 import { checkDrawnReads } from './drawn-follower-reads';
 import { checkDrawnLeader } from './drawn-leader';
 import { checkDrawnNewLeader } from './drawn-new-leader';
-import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, TICK_MS } from './lease-group';
+import { reliableLeaseMs } from './durations';
+import { LEASE_MS_MAX, LeaseGroup, TICK_MS } from './lease-group';
 
 const PROPERTY = 'leases';
 
-/** Every correct lease is still valid this many milliseconds after the start of the heartbeat round that granted it. */
-const LAST_MS = Math.ceil(LEASE_MS_MIN) - 1;
 /**
  * Every correct lease has expired this many milliseconds after the start of its heartbeat round. The number is
  * fractional, to expose a solution that rounds its lease up.
  */
 const OVER_MS = Math.ceil(10 * LEASE_MS_MAX) / 10;
-const LENGTH = `A lease must last between ${LEASE_MS_MIN.toFixed(2)} and ${LEASE_MS_MAX.toFixed(2)} ms`;
+const LENGTH = `A lease lasts leaseMs, and at most ${LEASE_MS_MAX.toFixed(2)} ms`;
 
 export const leases = gradedTest('lab5b', 'leases', {
   title:
     'While its lease lasts, a leader answers reads without messages; ' +
     'the lease begins when the round began, and ends before the promises',
-  points: 8,
+  points: 6,
   references: thesis('section 6.4.1'),
   docsAnchor: 'leases',
   async run(context) {
@@ -43,27 +42,28 @@ export const leases = gradedTest('lab5b', 'leases', {
 
 async function withoutMessages(context: ScenarioContext): Promise<void> {
   const group = await LeaseGroup.led(context, { size: 3 });
+  const lastMs = reliableLeaseMs(group.member(1));
   await group.extendLease('first');
   const since = group.sent.length;
   group.readAmongOthers(1, 'a');
-  group.wait(LAST_MS);
+  group.wait(lastMs);
   group.read(1, 'b');
   const what = `Node 1 began a round, and a majority has answered. ${LENGTH}`;
-  group.expectAnswered(['a', 'b'], PROPERTY, `${what}. ${LAST_MS} ms have passed`);
+  group.expectAnswered(['a', 'b'], PROPERTY, `${what}. ${lastMs} ms have passed`);
   const { length } = group.sent.slice(since);
   check(
     length === 0,
     PROPERTY,
     () => `${what}, and node 1 read in this time. Expected no messages for these reads, found ${length}.`,
   );
-  group.wait(OVER_MS - LAST_MS);
+  group.wait(OVER_MS - lastMs);
   group.read(1, 'c');
   group.expectWaiting(['c'], PROPERTY, `${what}. ${OVER_MS} ms have passed`);
   await group.settle();
   group.expectAnswered(['c'], PROPERTY, `${what}. It was over, and then a majority has answered the next round`);
-  group.wait(LAST_MS);
+  group.wait(lastMs);
   group.read(1, 'd');
-  group.expectAnswered(['d'], PROPERTY, `${what}. A second round has extended it ${LAST_MS} ms ago`);
+  group.expectAnswered(['d'], PROPERTY, `${what}. A second round has extended it ${lastMs} ms ago`);
 }
 
 async function presentCommitIndex(context: ScenarioContext): Promise<void> {
@@ -81,11 +81,16 @@ async function presentCommitIndex(context: ScenarioContext): Promise<void> {
   group.expectSees('a', index, PROPERTY, `${what}. Now it has applied the entry`);
 }
 
+/** Half of the longest lease, unless the solution's lease is over by then. */
+function halfOfLease(group: LeaseGroup): number {
+  return Math.min(Math.floor(LEASE_MS_MAX / 2), reliableLeaseMs(group.member(1)));
+}
+
 async function slowResponses(context: ScenarioContext): Promise<void> {
   const group = await LeaseGroup.led(context, { size: 3 });
   group.read(1, 'first');
   const responses = group.answerHeartbeats();
-  const halfMs = Math.floor(LEASE_MS_MAX / 2);
+  const halfMs = halfOfLease(group);
   group.wait(halfMs);
   for (const response of responses) group.step(1, response);
   const what = `Node 1 began a round, and the responses took ${halfMs} ms`;
@@ -124,7 +129,7 @@ async function readsDuringRound(context: ScenarioContext): Promise<void> {
   const group = await LeaseGroup.led(context, { size: 3 });
   group.read(1, 'first');
   const [response] = group.answerHeartbeats();
-  const halfMs = Math.floor(LEASE_MS_MAX / 2);
+  const halfMs = halfOfLease(group);
   group.wait(halfMs);
   group.readAmongOthers(1, 'second', { largest: MANY });
   group.step(1, response!);
@@ -134,13 +139,17 @@ async function readsDuringRound(context: ScenarioContext): Promise<void> {
 }
 
 /**
- * Checks that the lease expires between `LAST_MS` and `OVER_MS` after the start of the round, which was `passedMs` ago.
+ * Checks that the lease lasts as long as the solution says, and at most until `OVER_MS` after the start of the round,
+ * which was `passedMs` ago.
  */
 function expectLeaseUntil(group: LeaseGroup, passedMs: number, what: string): void {
-  group.wait(LAST_MS - passedMs);
-  group.read(1, 'a');
-  group.expectAnswered(['a'], PROPERTY, `${what}. ${LENGTH}. ${LAST_MS} ms have passed since the round began`);
-  group.wait(OVER_MS - LAST_MS);
+  const lastMs = reliableLeaseMs(group.member(1));
+  if (lastMs >= passedMs) {
+    group.wait(lastMs - passedMs);
+    group.read(1, 'a');
+    group.expectAnswered(['a'], PROPERTY, `${what}. ${LENGTH}. ${lastMs} ms have passed since the round began`);
+  }
+  group.wait(OVER_MS - Math.max(lastMs, passedMs));
   group.read(1, 'b');
   group.expectWaiting(['b'], PROPERTY, `${what}. ${LENGTH}. ${OVER_MS} ms have passed since the round began`);
 }

@@ -6,7 +6,8 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { MessageType } from '#kit/wire/raft';
 
 import { checkDrawnPromises } from './drawn-promises';
-import { LeaseGroup, PROMISE_MS, canLeaseLast } from './lease-group';
+import { canLeaseLast, promiseBounds, roundMs } from './durations';
+import { LeaseGroup, PROMISE_MS } from './lease-group';
 
 const PROPERTY = 'promises';
 
@@ -36,7 +37,9 @@ function asksForVote(group: LeaseGroup): boolean {
 
 /** Checks that node 2, which has just promised not to vote, grants no vote until that promise expires. */
 function expectPromise(group: LeaseGroup, what: string): void {
-  const steps = [0, Math.round(PROMISE_MS / 2), PROMISE_MS - 1];
+  const { holdsMs, overMs } = promiseBounds(group.member(2));
+  const lastMs = Math.ceil(holdsMs) - 1;
+  const steps = [0, Math.round(lastMs / 2), lastMs];
   for (const [i, ms] of steps.entries()) {
     group.wait(ms - (steps[i - 1] ?? 0));
     const { term, vote } = group.status(2);
@@ -50,11 +53,11 @@ function expectPromise(group: LeaseGroup, what: string): void {
     );
     group.expect(2, { term, vote }, PROPERTY, when);
   }
-  group.wait(1);
+  group.wait(overMs - lastMs);
   check(
     asksForVote(group),
     PROPERTY,
-    () => `${what}. ${PROMISE_MS} ms later, node 3 asks it for a vote. Expected a vote, found none.`,
+    () => `${what}. ${roundMs(overMs)} ms later, node 3 asks it for a vote. Expected a vote, found none.`,
   );
 }
 

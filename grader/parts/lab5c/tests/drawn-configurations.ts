@@ -46,8 +46,9 @@ export function configurationAfter(
   const leaves = transition === Auto && changes.length === 0;
   if (leaves !== before.votersOutgoing.length > 0) return undefined;
   const enters = transition !== Auto || changes.length > 1;
+  const named = new Set(changes.map(({ nodeId }) => nodeId));
   const nodesWith = (type: ConfChangeType, earlier: readonly number[]): number[] =>
-    NODE_IDS.filter((node) => {
+    ascending(new Set(earlier).union(named)).filter((node) => {
       const last = changes.findLast(({ nodeId }) => nodeId === node);
       return last === undefined ? earlier.includes(node) : last.changeType === type;
     });

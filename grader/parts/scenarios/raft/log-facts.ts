@@ -25,6 +25,11 @@ export function entriesIn({ entries, snapshotIndex }: LogState, after: number, t
   return entries.slice(Math.max(0, after - snapshotIndex), Math.max(0, through - snapshotIndex));
 }
 
+/** The first change of the members that is committed, but not applied. */
+export function findUnappliedChange(log: LogState): Entry | undefined {
+  return entriesIn(log, log.applied, log.committed).find((each) => each.entryType !== EntryType.EntryNormal);
+}
+
 export function knownTerm({ entries, snapshotIndex, snapshotTerm }: LogState, index: number): number | undefined {
   return index === snapshotIndex ? snapshotTerm : entries[index - snapshotIndex - 1]?.term;
 }

@@ -217,7 +217,7 @@ export function describeRead(read: Pick<Message, 'from' | 'context'>): string {
  * Whether a queued message must stay unchanged. A queued heartbeat may get the context of a newer heartbeat round,
  * because it is sent after that round began. The context of an append is never read.
  */
-function mustStay({ msgType }: Message): boolean {
+export function mustStay({ msgType }: Message): boolean {
   return msgType !== MessageType.MsgHeartbeat && msgType !== MessageType.MsgAppend;
 }
 
