@@ -11,7 +11,7 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 
-import { promiseBounds, reliableLeaseMs } from './durations';
+import { reliableLeaseMs } from './durations';
 import { LEASE_MS_MAX, LeaseGroup, MAX_DRIFT, TICK_MS } from './lease-group';
 
 const PROPERTY = 'clock drift';
@@ -27,8 +27,6 @@ const WITHIN: readonly Clocks[] = [
   { leader: 1000 * (1 - MAX_DRIFT), others: 1000 * (1 + MAX_DRIFT) },
 ];
 const ABOVE: Clocks = { leader: 500, others: 1000 };
-/** The time between the end of the promises and a new leader's first commit is less than this. */
-const ELECTION_MS = 2 * TICK_MS;
 
 export const clockDrift = gradedTest('lab5b', 'clock-drift', {
   title:
@@ -69,17 +67,8 @@ async function leaseIsSafe(context: ScenarioContext, clocks: Clocks): Promise<vo
  */
 async function leaseFails(context: ScenarioContext): Promise<void> {
   const { isOld, what, leaderMs, group } = await readWhileReplaced(context, ABOVE, true);
-  const node = group.member(1);
-  const promisesEndMs = (promiseBounds(node).overMs * ABOVE.leader) / ABOVE.others;
-  check(
-    leaderMs < promisesEndMs + ELECTION_MS,
-    'promises',
-    () =>
-      `${what}, but only after ${leaderMs.toFixed(1)} ms on the clock of node 1. ` +
-      'Expected an election as soon as the promises have ended.',
-  );
-  // With a very short lease, even this clock is safe. Only `lease-length` judges the length.
-  if (leaderMs > reliableLeaseMs(node)) return;
+  // With a short lease or long promises, even this clock is safe. Only `lease-length` judges these lengths.
+  if (leaderMs > reliableLeaseMs(group.member(1))) return;
   const message = (): string =>
     `${what}. The clock of node 1 is much slower than the maximum drift allows, and shows that its lease still ` +
     'lasts. Expected that it answers without asking, found no answer.';
