@@ -193,9 +193,9 @@ function isSeenClause(clause: unknown): boolean {
 
 function isClause(clue: unknown): boolean {
   if (!isRecord(clue) || clue.kind !== 'clause') return false;
-  const { kind: _, claim, given, hint, place, comparison, courseRule, alsoBroken = '', ...others } = clue;
+  const { kind: _, claim, given, hint, place, comparison, courseRule, alsoBroken = '', section = '', ...others } = clue;
   if (!isEmpty(others) || (courseRule !== undefined && !isCourseRule(courseRule))) return false;
-  return [claim, given, hint, alsoBroken].every(isShortText) && isPlace(place) && isComparison(comparison);
+  return [claim, given, hint, alsoBroken, section].every(isShortText) && isPlace(place) && isComparison(comparison);
 }
 
 function isComparison(comparison: unknown): boolean {

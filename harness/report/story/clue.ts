@@ -16,6 +16,8 @@ export interface BrokenClause extends Omit<LineClue, 'kind' | 'claim' | 'isOfFun
   /** A question about the clause. */
   readonly hint: string;
   readonly courseRule?: CourseRule | undefined;
+  /** See `Clause.section`. */
+  readonly section?: string;
   /** What else the same call did wrong, for another of its inputs: `left a proposal without an answer`. */
   readonly alsoBroken?: string;
   /** Whether the call is known to precede the one that the finding describes. Default: false. */

@@ -11,7 +11,8 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 
-import { LEASE_MS_MAX, LEASE_MS_MIN, LeaseGroup, MAX_DRIFT, TICK_MS } from './lease-group';
+import { reliableLeaseMs } from './durations';
+import { LEASE_MS_MAX, LeaseGroup, MAX_DRIFT, TICK_MS } from './lease-group';
 
 const PROPERTY = 'clock drift';
 
@@ -65,14 +66,9 @@ async function leaseIsSafe(context: ScenarioContext, clocks: Clocks): Promise<vo
  * solution: by its own clock the lease is still valid.
  */
 async function leaseFails(context: ScenarioContext): Promise<void> {
-  const { isOld, what, leaderMs } = await readWhileReplaced(context, ABOVE, true);
-  check(
-    leaderMs < LEASE_MS_MIN,
-    'promises',
-    () =>
-      `${what}, but only after ${leaderMs.toFixed(1)} ms on the clock of node 1. ` +
-      'Expected an election as soon as the promises have ended.',
-  );
+  const { isOld, what, leaderMs, group } = await readWhileReplaced(context, ABOVE, true);
+  // With a short lease or long promises, even this clock is safe. Only `lease-length` judges these lengths.
+  if (leaderMs > reliableLeaseMs(group.member(1))) return;
   const message = (): string =>
     `${what}. The clock of node 1 is much slower than the maximum drift allows, and shows that its lease still ` +
     'lasts. Expected that it answers without asking, found no answer.';
@@ -88,6 +84,7 @@ interface Replacement {
    */
   readonly leaderMs: number;
   readonly what: string;
+  readonly group: LeaseGroup;
 }
 
 async function readWhileReplaced(
@@ -126,5 +123,5 @@ async function readWhileReplaced(
     'elected leader',
     () => `Node 1 was cut off. Expected that node ${next} leads and commits an entry, found:\n${group.describe()}`,
   );
-  return { isOld, leaderMs, what };
+  return { isOld, leaderMs, what, group };
 }
