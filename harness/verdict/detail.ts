@@ -14,7 +14,11 @@ export type Detail =
   /** A reader or an iterator that stays open. */
   | 'open handles'
   /** In lab3c, the balancer omits a move that would make the source and the target equally full. */
-  | 'boundary of the tolerance';
+  | 'boundary of the tolerance'
+  /** In lab6a, keys tell their values apart, but are useless as the bounds of a scan. Most tests make no such scan. */
+  | 'layout of keys'
+  /** In lab6c, a resolved timestamp is safe, but earlier than it could be. */
+  | 'early resolved timestamps';
 
 /** The details that a test does not check. */
 export type Overlooked = readonly Detail[];

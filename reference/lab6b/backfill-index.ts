@@ -14,7 +14,8 @@ export const BATCH_ROWS_MAX = 256;
 /**
  * Writes the entries of all rows of the table in the index, in batches of at most `BATCH_ROWS_MAX`
  * rows. Meanwhile, other transactions insert, update and delete rows, and maintain the index. Each
- * batch ends with `commit`. After a conflict, the next batch is smaller.
+ * batch ends with `commit`. Conflicts shrink the batch to a single row, within the 100 conflicts in
+ * a row that `commit` allows.
  *
  * The keys of the rows are `rangeOfPrefix(rowPrefix(table))`, from `#kit/store/key-range` and
  * `#kit/sql/keys`. `nextUserKey` in `#kit/mvcc/keys` returns the key after a key.

@@ -78,6 +78,8 @@ export interface Call<Result = unknown> extends Ending<Result> {
   readonly caller: Call | undefined;
   /** The details that the running test overlooks. No clause may blame them. */
   readonly overlooked: Overlooked;
+  /** Returns the same result of `create` to all calls of a run, for rules that relate calls without a common object. */
+  memory<Memory>(create: () => Memory): Memory;
   /**
    * Sets the sentences that say what the function got: `It got entries [4@3].`
    * @param describe is called only if a clause is broken, so it must use copies of values that the function changes

@@ -76,6 +76,8 @@ export class Monitor {
    */
   readonly errors: unknown[] = [];
   readonly watches = new Map<unknown, Set<Watch>>();
+  /** See `Call.memory`. */
+  readonly memories = new Map<() => unknown, unknown>();
   /** The innermost checked call on the current stack. */
   running: CheckedCall | undefined;
   /** The place at which the solution has last read a member of an object. */
@@ -256,6 +258,12 @@ class CheckedCall extends WatchedEnding implements Call {
   /** Other functions can start before the checked one: those that compute its default arguments, or fields. */
   started(call: SolutionCall): void {
     if (this.start === undefined && this.checked.text?.includes(startHook(call.offset)) === true) this.start = call;
+  }
+
+  memory<Memory>(create: () => Memory): Memory {
+    const { memories } = this.monitor;
+    if (!memories.has(create)) memories.set(create, create());
+    return memories.get(create) as Memory;
   }
 
   given(describe: () => string): void {

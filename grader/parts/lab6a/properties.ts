@@ -7,7 +7,9 @@ export const properties = {
   'rows and entries': explainedAt('lab6a#rows-and-entries'),
   'stored rows': explainedAt('lab6a#stored-rows'),
   'unique keys': explainedAt('lab6a#unique-keys'),
-  'values in keys': explainedAt('lab6a#order-of-keys'),
+  'values in keys': explainedAt('lab6a#decoding', {
+    headline: 'Decoding a key must return the value that was encoded, and the bytes after it.',
+  }),
 } satisfies PropertyRecords;
 
 declare module '#harness/verdict/property' {

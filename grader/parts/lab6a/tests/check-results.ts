@@ -1,6 +1,8 @@
 import { check } from '#harness/scenario/check';
 import { printObject } from '#harness/scenario/print-object';
+import { attempt } from '#harness/trace/attempt';
 import type { Property } from '#harness/verdict/property';
+import { equalBytes } from '#kit/bytes';
 
 interface Shape {
   readonly property: Property;
@@ -48,4 +50,15 @@ export function withCheckedResults<Code extends object>(code: Code): Code {
     return [name, checked];
   });
   return Object.fromEntries(functions) as Code;
+}
+
+/**
+ * If a value comes back changed, either the encoder or the decoder is wrong. To find out which, a test encodes the
+ * changed value too. If that gives the same bytes, the encoder has lost the difference, and no decoder could restore it.
+ *
+ * @returns a sentence to append to the failure's message, or an empty text
+ */
+export function explainRoundTrip(bytes: Uint8Array, encodeDecoded: () => Uint8Array): string {
+  const hasSameBytes = attempt(() => equalBytes(bytes, encodeDecoded())) === true;
+  return hasSameBytes ? ' The wrong result is encoded to the same bytes.' : '';
 }

@@ -5,6 +5,7 @@ import { equalValues } from '#harness/checkers/difference';
 import { compareValues } from '#harness/checkers/compare';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import type { Overlooked } from '#harness/verdict/detail';
 import type { ComparedValues } from '#harness/verdict/subject';
 import { equalBytes, toHex } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
@@ -14,10 +15,11 @@ import type { Table } from '#kit/sql/table';
 import type { SqlTransaction } from '#kit/sql/transaction';
 import type { Value } from '#kit/sql/value';
 
+import { explainRoundTrip } from './check-results';
 import { copyOfValue, viewOf } from './copy-values';
 import { MemoryTransaction } from './memory-transaction';
-import { isSameValue, printKey, printRow } from './print-values';
-import { type RowCode, conflictFields, loadRowCode, printConflict, storedRow } from './row-code';
+import { firstDifferentColumn, printKey, printRow } from './print-values';
+import { CHANGE_TEXTS, type RowCode, conflictFields, loadRowCode, printConflict, storedRow } from './row-code';
 import { TableModel } from './table-model';
 
 /**
@@ -37,6 +39,7 @@ export class CheckedTable {
     private readonly code: RowCode,
     readonly table: Table,
     private readonly sizes: TableSizes,
+    private readonly overlooked: Overlooked,
   ) {
     this.transaction = new MemoryTransaction(neighbouringTables(table));
     this.plainModel = new TableModel(table, code);
@@ -45,7 +48,7 @@ export class CheckedTable {
   }
 
   static async start(context: ScenarioContext, table: Table, sizes = tableSizes(context)): Promise<CheckedTable> {
-    return new CheckedTable(await loadRowCode(context), table, sizes);
+    return new CheckedTable(await loadRowCode(context, CHANGE_TEXTS), table, sizes, context.overlooked);
   }
 
   /**
@@ -53,7 +56,7 @@ export class CheckedTable {
    * state survives.
    */
   redefined(table: Table): CheckedTable {
-    return new CheckedTable(this.code, table, this.sizes);
+    return new CheckedTable(this.code, table, this.sizes, this.overlooked);
   }
 
   row(...values: Value[]): StoredRow {
@@ -107,7 +110,7 @@ export class CheckedTable {
     this.model.apply(change);
     this.plainModel.apply(plain);
     this.expectKeys(what);
-    this.expectNoNeedlessWrite(what);
+    if (!this.overlooked.includes('needless writes')) this.expectNoNeedlessWrite(what);
   }
 
   /** Whether the last change has had an effect. A refused change can also write a key, and then restore it. */
@@ -235,13 +238,12 @@ function keyDifferences(code: RowCode, model: TableModel, entries: readonly KeyV
       };
     }
     const [row, decoded] = [wanted.stored.row, code.decodeRow(value)];
-    // The decoded row may be shorter than the expected one if the last columns were dropped.
-    const isSame = [...(decoded.length > row.length ? decoded : row).keys()].every((id) =>
-      isSameValue(row[id], decoded[id]),
-    );
-    if (isSame) return [];
+    if (firstDifferentColumn(row, decoded) === undefined) return [];
     const yours = printRow(decoded);
-    return { line: `wrong: ${what} is stored as ${yours}`, comparison: compareValues(printRow(row), yours, what) };
+    return {
+      line: `wrong: ${what} is stored as ${yours}.${explainRoundTrip(value, () => code.encodeRow(decoded))}`,
+      comparison: compareValues(printRow(row), yours, what),
+    };
   });
   return [...missing, ...others];
 }

@@ -11,7 +11,7 @@ import { STORE_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { startTransactions } from '#grader/parts/scenarios/transactions/transaction-cluster';
 import type { ScenarioContext } from '#harness/scenario/context';
 
-import { loadRowCode } from './row-code';
+import { CHANGE_TEXTS, loadRowCode } from './row-code';
 import { ITEMS, TableClients, type TableClientsOptions } from './table-clients';
 
 const REFERENCES =
@@ -27,7 +27,7 @@ interface ConcurrentRun extends TableClientsOptions {
 
 async function runClients(context: ScenarioContext, { stores, ...options }: ConcurrentRun): Promise<void> {
   const cluster = await startTransactions(context, { stores: context.storeCount(stores, 1), bounds: BOUNDS });
-  const code = await loadRowCode(context);
+  const code = await loadRowCode(context, CHANGE_TEXTS);
   const clients = new TableClients(context, cluster, code, options);
   await context.within(HEALED_WITHIN_MS, 'A transaction that writes other tables commits', clients.writeNeighbours());
   context.injectFaults([...cluster.group.nodes, cluster.scheduler.node], { untilMs: options.untilMs, longestMs: 200 });

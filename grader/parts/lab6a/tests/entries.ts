@@ -21,7 +21,7 @@ import { printKey, printRow, printType } from './print-values';
 import { type RowCode, loadRowCode, rowCodeOf, storedRow } from './row-code';
 import { sampleTable } from './sample-table';
 import { SIMILAR_TABLES } from './several-tables';
-import { TableModel, servesAs } from './table-model';
+import { TableModel, forbidsSecondRow, servesAs } from './table-model';
 
 const COLUMNS = purpose('sql: columns of an index');
 const REFERENCES = 'Shute et al., F1: A Distributed SQL Database That Scales (2013), section 3.3';
@@ -59,7 +59,7 @@ function expectEntries(code: RowCode, plain: Table, values: readonly Value[], si
   for (const index of table.indexes) {
     const expected = model.expectedEntry(index, stored);
     const found = code.entryOf(table, index, stored);
-    const isUnique = index.isUnique && index.columns.every((id) => stored.row[id] !== null);
+    const isUnique = forbidsSecondRow(index, stored.row);
     const describe = ({ key, value }: typeof found): string =>
       `the key ${printKey(key)} with the value ${printKey(value)}`;
     check(

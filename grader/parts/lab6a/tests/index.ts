@@ -1,3 +1,4 @@
+import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { padded } from '#grader/parts/scenarios/padded-tests';
 
@@ -8,18 +9,21 @@ import { datesInKeys, numbersInKeys, textsInKeys } from './order-of-keys';
 import { failedReads, randomChanges } from './random-changes';
 import { storedRows } from './stored-rows';
 
-export const tests: readonly GradedTest[] = [
-  numbersInKeys,
-  padded(textsInKeys),
-  datesInKeys,
-  padded(columnsInKeys),
-  storedRows,
-  padded(indexEntries),
-  padded(inserts),
-  padded(deletes),
-  padded(updates),
-  padded(failedReads),
-  randomChanges,
-  concurrentDuplicates,
-  crashes,
-];
+const keyTests = [numbersInKeys, padded(textsInKeys), datesInKeys, padded(columnsInKeys)];
+const paddedUpdates = padded(updates);
+
+export const tests: readonly GradedTest[] = checkDetailsOnlyIn(
+  { 'layout of keys': keyTests, 'needless writes': [paddedUpdates] },
+  [
+    ...keyTests,
+    storedRows,
+    padded(indexEntries),
+    padded(inserts),
+    padded(deletes),
+    paddedUpdates,
+    padded(failedReads),
+    randomChanges,
+    concurrentDuplicates,
+    crashes,
+  ],
+);

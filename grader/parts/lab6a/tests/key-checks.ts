@@ -11,7 +11,7 @@ import type { Value } from '#kit/sql/value';
 import { returns } from '#harness/trace/facts';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 
-import { withCheckedResults } from './check-results';
+import { explainRoundTrip, withCheckedResults } from './check-results';
 import { copyOfValue } from './copy-values';
 import { isSameValue, printKey, printType, printValue } from './print-values';
 
@@ -26,6 +26,10 @@ interface KeyCodec {
  */
 const AFTER_SMALLER = Uint8Array.of(0xff, 0xff, 0xff);
 const AFTER_GREATER = Uint8Array.of(0);
+
+export function withWorstSuffixes(smaller: Uint8Array, greater: Uint8Array): [Uint8Array, Uint8Array] {
+  return [concatBytes(smaller, AFTER_SMALLER), concatBytes(greater, AFTER_GREATER)];
+}
 
 /** The bytes that surround an encoded value when it is decoded. The last column of a key has nothing after it. */
 const BEFORE = Uint8Array.of(0x74, 0, 0xff);
@@ -82,7 +86,7 @@ export class KeyChecks {
         () => describeEqual(type, [values[i - 1]!, values[i]!], keys[i]!),
         alwaysUnsafe,
       );
-      const [smaller, greater] = [concatBytes(keys[i - 1]!, AFTER_SMALLER), concatBytes(keys[i]!, AFTER_GREATER)];
+      const [smaller, greater] = withWorstSuffixes(keys[i - 1]!, keys[i]!);
       check(
         compareBytes(smaller, greater) < 0,
         'order of keys',
@@ -103,13 +107,15 @@ export class KeyChecks {
     const what = (): string =>
       `The key of ${printValue(value)} in a column ${printType(type)}, with ` +
       `${rest.length > 0 ? printKey(rest) : 'nothing'} behind it, was decoded.`;
+    const isSame = isSameValue(found.value, value);
+    const why = isSame ? '' : explainRoundTrip(key, () => this.codec.encodeKeyValue(found.value, type));
     check(
-      isSameValue(found.value, value) && equalBytes(found.rest, rest),
+      isSame && equalBytes(found.rest, rest),
       'values in keys',
       () =>
         `${what()} The bytes were in the middle of a larger buffer. ` +
         `Expected ${printValue(value)} and the rest ${printKey(rest)}, found ${printValue(found.value)} and the ` +
-        `rest ${printKey(found.rest)}.`,
+        `rest ${printKey(found.rest)}.${why}`,
       () => ({
         unsafe: true,
         comparison: [

@@ -61,3 +61,11 @@ export function isSameValue(left: Value | undefined, right: Value | undefined): 
   if (left instanceof Decimal && right instanceof Decimal) return left.toString() === right.toString();
   return Object.is(left, right);
 }
+
+/** A row as it is stored, with `undefined` for a dropped column. */
+export type Columns = readonly (Value | undefined)[];
+
+/** The id of the first column in which two rows differ. A row may be shorter if its last columns were dropped. */
+export function firstDifferentColumn(left: Columns, right: Columns): number | undefined {
+  return (left.length > right.length ? left : right).keys().find((id) => !isSameValue(left[id], right[id]));
+}

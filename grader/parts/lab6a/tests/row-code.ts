@@ -28,13 +28,17 @@ export interface RowCode {
   readonly deleteRow: typeof deleteRow;
 }
 
-const TEXTS: MethodTexts<RowCode> = {
+const CODEC_TEXTS: MethodTexts<RowCode> = {
   encodeRow: { call: (row) => `encodeRow(${printRow(row)})`, result: (bytes) => returns(printKey(bytes)) },
   decodeRow: { call: (bytes) => `decodeRow(${printKey(bytes)})`, result: (row) => returns(printRow(row)) },
   entryOf: {
     call: (_, index, { row }) => `entryOf(${index.name}, ${printRow(row)})`,
     result: ({ key, value }) => returns(`the key ${printKey(key)} with the value ${printKey(value)}`),
   },
+};
+
+/** A test of changes calls the other functions only to check the result, so its report leaves those calls out. */
+export const CHANGE_TEXTS: MethodTexts<RowCode> = {
   insertRow: {
     call: (_, __, next) => `insertRow(${printRow(next.row)})`,
     result: (conflict) => returns(printConflict(conflict)),
@@ -47,19 +51,19 @@ const TEXTS: MethodTexts<RowCode> = {
 };
 
 /** @param notes where the calls are recorded for a report */
-export function rowCodeOf(code: ModuleScope, notes: SubjectNotes): RowCode {
+export function rowCodeOf(code: ModuleScope, notes: SubjectNotes, texts = CODEC_TEXTS): RowCode {
   const all: RowCode = {
     ...code.load('#labs/lab6a/key-codec'),
     ...code.load('#labs/lab6a/row-codec'),
     ...code.load('#labs/lab6a/index-entries'),
     ...code.load('#labs/lab6a/write-rows'),
   };
-  return notes.traced(withCheckedResults(all), TEXTS);
+  return notes.traced(withCheckedResults(all), texts);
 }
 
-export async function loadRowCode(context: ScenarioContext): Promise<RowCode> {
+export async function loadRowCode(context: ScenarioContext, texts = CODEC_TEXTS): Promise<RowCode> {
   const code = await loadCode(context);
-  return rowCodeOf(code, code.subject('rows'));
+  return rowCodeOf(code, code.subject('rows'), texts);
 }
 
 /** What identifies a conflict. A solution may return a copy of the index. */

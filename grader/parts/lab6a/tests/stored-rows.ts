@@ -14,15 +14,14 @@ import { copyBytes, equalBytes } from '#kit/bytes';
 import { Decimal } from '#kit/sql/decimal';
 import type { Value } from '#kit/sql/value';
 
+import { explainRoundTrip } from './check-results';
 import { copyOfValue } from './copy-values';
-import { PRINTED_LENGTH_MAX, isSameValue, printRow, printValue } from './print-values';
+import { type Columns, PRINTED_LENGTH_MAX, firstDifferentColumn, printRow, printValue } from './print-values';
 import { loadRowCode } from './row-code';
 import { BINARY_LIMITS, DATES, NUMBERS, TEXTS } from './sample-values';
 
 const ROWS = purpose('sql: stored rows');
 const SAMPLES = [...NUMBERS, ...TEXTS, ...DATES];
-
-type Columns = readonly (Value | undefined)[];
 
 export const storedRows = gradedTest('lab6a', 'stored-rows', {
   title: 'A row is read as it was written, with every kind of value, and with columns that were added or dropped',
@@ -120,7 +119,10 @@ async function expectSame(context: ScenarioContext, row: Columns): Promise<void>
       'Then it encoded another row, and these bytes changed.',
     alwaysUnsafe,
   );
-  expectRow(row, code.decodeRow(copyBytes(encoded)), 'decodeRow got the bytes that encodeRow had returned.');
+  const decoded = code.decodeRow(copyBytes(encoded));
+  const isSame = firstDifferentColumn(row, decoded) === undefined;
+  const why = isSame ? '' : explainRoundTrip(encoded, () => code.encodeRow(decoded));
+  expectRow(row, decoded, `decodeRow got the bytes that encodeRow had returned.${why}`);
   const [start, after] = [5, 3];
   const buffer = new Uint8Array(start + encoded.length + after).fill(0xa5);
   buffer.set(encoded, start);
@@ -143,8 +145,7 @@ async function expectSame(context: ScenarioContext, row: Columns): Promise<void>
 }
 
 function expectRow(expected: Columns, found: Columns, what: string): void {
-  const ids = Array.from({ length: Math.max(expected.length, found.length) }, (_, id) => id);
-  const wrong = ids.find((id) => !isSameValue(found[id], expected[id]));
+  const wrong = firstDifferentColumn(expected, found);
   check(
     wrong === undefined,
     'stored rows',

@@ -67,11 +67,12 @@ export class TableModel {
       indexPrefix(this.table, index),
       this.code.encodeColumns(this.table, index.columns, row),
     );
-    const entry = { value: handle, what: `the entry of ${printRow(row)} in the index ${index.name}`, stored };
-    if (index.isUnique && !hasNull(index, row)) return { ...entry, key: columns };
+    const what = `the entry of ${printRow(row)} in the index ${index.name}`;
+    const entry = { key: entryKey(index, stored, columns), value: handle, what, stored };
+    if (forbidsSecondRow(index, row)) return entry;
     // Without a suffix, rows with equal values share a key. A unique index then refuses a row, but others lose one.
     const start = index.isUnique ? columns : nextUserKey(columns);
-    return { ...entry, key: concatBytes(columns, handle), range: { ...rangeOfPrefix(columns), start } };
+    return { ...entry, range: { ...rangeOfPrefix(columns), start } };
   }
 
   /**
@@ -106,6 +107,15 @@ export interface ExpectedKey {
 export function servesAs({ key, value, range }: ExpectedKey, entry: KeyValue): boolean {
   const isFound = range === undefined ? equalBytes(key, entry.key) : contains(range, entry.key);
   return isFound && (value === undefined || equalBytes(value, entry.value));
+}
+
+/** @param start the prefix of the index, followed by the encoded columns */
+export function entryKey(index: Index, stored: StoredRow, start: Uint8Array): Uint8Array {
+  return forbidsSecondRow(index, stored.row) ? start : concatBytes(start, stored.handle);
+}
+
+export function forbidsSecondRow(index: Index, row: Row): boolean {
+  return index.isUnique && !hasNull(index, row);
 }
 
 function hasNull({ columns }: Index, row: Row): boolean {

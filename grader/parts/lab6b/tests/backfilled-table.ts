@@ -47,11 +47,11 @@ const ROWS = rangeOfPrefix(rowPrefix(TABLE));
 /** The other rows come in full batches, so the batches of the reference begin at the same rows as without them. */
 const BLOCK_ROWS = 256;
 
-/** After this many batches without a commit, the backfill counts as stuck. */
-const FAILED_MAX = 100;
+/** The number of conflicts in a row that the server allows. At the next one, it gives up. */
+export const FAILED_MAX = 100;
 
 /** After this many committed batches without a new row, the backfill counts as stuck. */
-const REPEATED_MAX = 100;
+export const REPEATED_MAX = 100;
 
 /** All runs share the keys of the other rows. A solution gets only copies of them. */
 const otherKeys: Uint8Array[] = [];
@@ -300,11 +300,11 @@ export class BackfilledTable {
     if (isCommitted) for (const { id, v } of added) this.entries.set(id, v);
     this.failed = isCommitted ? 0 : this.failed + 1;
     check(
-      this.failed < FAILED_MAX,
+      this.failed <= FAILED_MAX,
       'backfill',
       () =>
-        `${FAILED_MAX} batches in a row were not committed, because other transactions write one row all the ` +
-        `time. The last batch has ${quantity(ids.length, 'row')}.`,
+        `More than ${FAILED_MAX} batches in a row were not committed, because other transactions write one row all ` +
+        `the time. The last batch has ${quantity(ids.length, 'row')}.`,
     );
     if (isCommitted) fillOthers();
     if (isCommitted) this.checkProgress(ids);

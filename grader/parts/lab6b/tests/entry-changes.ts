@@ -173,11 +173,32 @@ interface Case {
   readonly next: KeyValue | undefined;
 }
 
-function checkResult(
-  given: string,
+function checkResult(given: string, situation: Case, change: EntryChange): void {
+  const { old, hasEntry } = situation;
+  const before =
+    old === undefined ? '' : ` Before, the index ${hasEntry ? 'had' : 'did not have'} the entry of the old row.`;
+  const mistake = findWrongChange(situation, change);
+  check(
+    mistake === undefined,
+    'states of an index',
+    () =>
+      `${given}${before} Afterwards, expected ${mistake!.expected}. entryChange returned ${describeChange(change)}.`,
+    () => ({ unsafe: mistake!.unsafe }),
+  );
+}
+
+export interface WrongChange {
+  readonly rule: 'no other entry' | 'whole entry' | 'not too early' | 'new entry';
+  /** What the index must have afterwards. */
+  readonly expected: string;
+  readonly unsafe: boolean;
+}
+
+/** Applies a result of `entryChange` to an index, and returns the first rule that it breaks. */
+export function findWrongChange(
   { state, isUnique, hasEntry, old, next }: Case,
   { deleted, added }: EntryChange,
-): void {
+): WrongChange | undefined {
   const index = new Map(hasEntry ? [printEntry(old!)] : []);
   // Like the server, do not delete a unique entry that points to another row.
   if (deleted !== undefined && (!isUnique || index.get(toHex(deleted.key)) === toHex(deleted.value)))
@@ -190,25 +211,16 @@ function checkResult(
   const hasOther = ![...index].every(isNext);
   const isAddedTooEarly = state === 'delete-only' && hasNext && !(isSame && hasEntry);
   const isMissing = state !== 'delete-only' && next !== undefined && !hasNext && !(isSame && !hasEntry);
-  const before =
-    old === undefined ? '' : ` Before, the index ${hasEntry ? 'had' : 'did not have'} the entry of the old row.`;
-  const expect = (condition: boolean, expected: string): void =>
-    check(
-      condition,
-      'states of an index',
-      () =>
-        `${given}${before} Afterwards, expected ${expected}. ` +
-        `entryChange returned ${describeChange({ deleted, added })}.`,
-      () => ({ unsafe: hasOther || isAddedTooEarly || isMissing }),
-    );
-  expect(!hasOther, next === undefined ? 'no entry' : 'no entry except that of the new row');
+  const unsafe = hasOther || isAddedTooEarly || isMissing;
+  if (hasOther)
+    return { rule: 'no other entry', expected: next ? 'no entry except that of the new row' : 'no entry', unsafe };
   const ofRows = [old, next].map((entry) => entry && String(printEntry(entry)));
-  expect(
-    deleted === undefined || ofRows.includes(String(printEntry(deleted))),
-    'that the deleted entry has the key and the value that entryOf returns',
-  );
-  if (state === 'delete-only') expect(!isAddedTooEarly, 'no new entry');
-  else if (next !== undefined) expect(!isMissing, 'the entry of the new row');
+  if (deleted !== undefined && !ofRows.includes(String(printEntry(deleted)))) {
+    const expected = 'that the deleted entry has the key and the value that entryOf returns';
+    return { rule: 'whole entry', expected, unsafe };
+  }
+  if (isAddedTooEarly) return { rule: 'not too early', expected: 'no new entry', unsafe };
+  return isMissing ? { rule: 'new entry', expected: 'the entry of the new row', unsafe } : undefined;
 }
 
 function printEntry({ key, value }: KeyValue): [key: string, value: string] {

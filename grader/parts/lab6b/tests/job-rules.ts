@@ -1,3 +1,4 @@
+import type { Values } from '#grader/diagnosis/contracts/contract';
 import { equalValues } from '#harness/checkers/difference';
 import { check } from '#harness/scenario/check';
 import { type IndexJob, type Schema, type SchemaJob, indexOf } from '#kit/sql/schema';
@@ -23,20 +24,26 @@ export function isStep(kind: IndexJob['kind'], from: State, to: State): boolean 
   return NEXT[kind][from] === to || (kind === 'dropIndex' && from === 'backfill' && to === 'delete-only');
 }
 
-export function stateIn(schema: Schema): State {
-  return indexOf(schema, INDEX)?.index.state ?? 'absent';
+export function stateIn(schema: Schema, job = INDEX): State {
+  return indexOf(schema, job)?.index.state ?? 'absent';
 }
 
-export function jobsIn({ jobs }: Schema): readonly IndexJob['kind'][] {
-  return jobs.filter(isOwnJob).map(({ kind }) => kind);
+/** The kinds of the jobs that are about the same index as `job`. */
+export function jobsIn({ jobs }: Schema, job = INDEX): readonly IndexJob['kind'][] {
+  return jobs.filter((other) => isOfIndex(other, job)).map(({ kind }) => kind);
 }
 
-function isOwnJob(job: SchemaJob): job is IndexJob {
-  return 'indexId' in job && job.tableId === INDEX.tableId && job.indexId === INDEX.indexId;
+export function isOfIndex(job: SchemaJob, { tableId, indexId }: IndexJob): job is IndexJob {
+  return 'indexId' in job && job.tableId === tableId && job.indexId === indexId;
 }
 
-export function hasTable({ tables }: Schema): boolean {
-  return tables.some(({ id }) => id === INDEX.tableId);
+export function hasTable({ tables }: Schema, job = INDEX): boolean {
+  return tables.some(({ id }) => id === job.tableId);
+}
+
+/** Whether `deleteEntries` does no harm yet. It counts only in the state `absent`: see `Progress.isEmptied`. */
+export function isUnread(state: State): boolean {
+  return state === 'absent' || state === 'delete-only';
 }
 
 /** The job's progress that is not recorded in the schema. */
@@ -59,72 +66,110 @@ export function checkStep(
   progress: Progress,
   describe: (problem: string) => string,
 ): void {
-  const expect = (condition: boolean, problem: () => string): void =>
-    check(
-      condition,
-      'steps of a job',
-      () => describe(problem()),
-      () => ({ unsafe: isHarmfulStep(before, after, progress) }),
-    );
-  const [from, to] = [stateIn(before), stateIn(after)];
-  const [jobs, left] = [jobsIn(before), jobsIn(after)];
-  const lost = differencesOf(othersIn(before), othersIn(after));
-  expect(
-    lost.length === 0,
-    () =>
+  const wrong = findWrongStep({ job: INDEX, before, after, progress });
+  check(
+    wrong === undefined,
+    'steps of a job',
+    () => describe(wrong!.problem),
+    () => ({ unsafe: isHarmfulStep(before, after, progress) }),
+  );
+}
+
+export interface JobStep {
+  readonly job: IndexJob;
+  readonly before: Schema;
+  readonly after: Schema;
+  readonly progress: Progress;
+}
+
+export interface WrongStep {
+  readonly rule: 'others' | 'version' | 'state' | 'backfill' | 'public job' | 'new job' | 'early end' | 'entries';
+  readonly problem: string;
+  /** The same in a few words, for a contract. */
+  readonly values: Values;
+}
+
+/** Returns the first rule that a step breaks. */
+export function findWrongStep(step: JobStep): WrongStep | undefined {
+  return findSideEffect(step) ?? findWrongState(step) ?? findWrongJobs(step);
+}
+
+function findSideEffect({ job, before, after }: JobStep): WrongStep | undefined {
+  // A schema can be large, and a step shares most of its parts with the schema before.
+  const shared = new Set<object>(before.tables).intersection(new Set(after.tables));
+  const lost = differencesOf(othersIn(before, job, shared), othersIn(after, job, shared));
+  if (lost.length > 0) {
+    const problem =
       `This step has changed what does not belong to its job: ${lost.join(', ')}. ` +
-      `The job is about index ${INDEX.indexId} of table ${INDEX.tableId}. ` +
+      `The job is about index ${job.indexId} of table ${job.tableId}. ` +
       'Make the new schema from the one that edit gets, not from an older one, and keep all other tables, ' +
-      'indexes and jobs.',
-  );
-  expect(
-    from === to || after.tables.find(({ id }) => id === INDEX.tableId)?.version === after.version,
-    () =>
+      'indexes and jobs.';
+    return { rule: 'others', problem, values: { 'other changes': [[], lost] } };
+  }
+  const to = stateIn(after, job);
+  const version = after.tables.find(({ id }) => id === job.tableId)?.version;
+  if (stateIn(before, job) !== to && version !== after.version) {
+    const problem =
       'The state of the index has changed, and its table does not have the version of the new schema. ' +
-      'So nobody waits for other nodes. Use withIndexState.',
-  );
-  const [old, changed] = [before, after].map((schema) => indexOf(schema, INDEX)?.index);
-  expect(
-    old === undefined || changed === undefined || printFields({ ...old, state: to }) === printFields(changed),
-    () =>
-      `Expected that a step changes only the state of the index ${printFields(old!)}, found ${printFields(changed!)}.`,
-  );
-  expect(new Set(left).size === left.length, () => `The schema has ${listJobs(left)}. Expected each job only once.`);
+      'So nobody waits for other nodes. Use withIndexState.';
+    return { rule: 'version', problem, values: { 'version of the table': [after.version, version] } };
+  }
+  const [old, changed] = [before, after].map((schema) => indexOf(schema, job)?.index);
+  if (!old || !changed || printFields({ ...old, state: to }) === printFields(changed)) return undefined;
+  const problem = `Expected that a step changes only the state of the index ${printFields(old)}, found ${printFields(changed)}.`;
+  return { rule: 'others', problem, values: { index: [{ ...old, state: to }, changed] } };
+}
+
+function findWrongState({ job, before, after, progress }: JobStep): WrongStep | undefined {
+  const [from, to] = [stateIn(before, job), stateIn(after, job)];
+  if (from === to) return undefined;
+  const [jobs, left] = [jobsIn(before, job), jobsIn(after, job)];
   // Any job may roll back an index that cannot be built.
   const kinds = [...jobs, ...left, ...(progress.isImpossible && jobs.length > 0 ? (['dropIndex'] as const) : [])];
-  expect(from === to || kinds.some((kind) => isStep(kind, from, to)), () => {
+  if (!kinds.some((kind) => isStep(kind, from, to))) {
     const next = jobs.map((kind) => NEXT[kind][from]).filter((state) => state !== undefined);
-    return (
+    const problem =
       `The index was ${from}, and the schema had ${listJobs(jobs)}. Expected that the index ` +
-      `${next.length > 0 ? `becomes ${next.join(' or ')}, or ` : ''}stays ${from}. This step has made it ${to}.`
-    );
-  });
-  expect(
-    from === to || to !== 'public' || progress.isFilled,
-    () => 'The index is public, and nobody has written the entries of older rows since it was in the state backfill.',
-  );
-  expect(
-    to !== 'public' || !left.includes('addIndex'),
-    () =>
+      `${next.length > 0 ? `becomes ${next.join(' or ')}, or ` : ''}stays ${from}. This step has made it ${to}.`;
+    return { rule: 'state', problem, values: { state: [[...next, from].join(' or '), to] } };
+  }
+  if (to !== 'public' || progress.isFilled) return undefined;
+  const problem =
+    'The index is public, and nobody has written the entries of older rows since it was in the state backfill.';
+  return { rule: 'backfill', problem, values: { state: [from, to] } };
+}
+
+function findWrongJobs({ job, before, after, progress }: JobStep): WrongStep | undefined {
+  const [jobs, left, to] = [jobsIn(before, job), jobsIn(after, job), stateIn(after, job)];
+  if (new Set(left).size < left.length) {
+    const problem = `The schema has ${listJobs(left)}. Expected each job only once.`;
+    return { rule: 'new job', problem, values: { jobs: [[...new Set(left)], left] } };
+  }
+  if (to === 'public' && left.includes('addIndex')) {
+    const problem =
       'The index is public, and the schema still has the job addIndex. A client can drop the index now: ' +
       'then two jobs change its state in opposite directions. ' +
-      'Remove the job in the same change.',
-  );
-  expect(
-    left.every((kind) => jobs.includes(kind) || (kind === 'dropIndex' && progress.isImpossible && jobs.length > 0)),
-    () =>
+      'Remove the job in the same change.';
+    return { rule: 'public job', problem, values: { jobs: [[], left] } };
+  }
+  const mayDrop = progress.isImpossible && jobs.length > 0;
+  if (!left.every((kind) => jobs.includes(kind) || (kind === 'dropIndex' && mayDrop))) {
+    const problem =
       `The schema had ${listJobs(jobs)}. Now it has ${listJobs(left)}. Only an SqlError of the backfill means ` +
-      'that the index cannot be built, and only while the schema has the job.',
-  );
-  if (jobs.length === 0 || left.length > 0 || to === 'public' || !hasTable(after)) return;
-  expect(to === 'absent', () => `The job was removed when the index was ${to}. So no node continues it.`);
-  expect(
-    progress.isEmptied,
-    () =>
-      'The job was removed, and the entries of the index were not deleted after it had become absent. ' +
-      'Entries that are left now stay forever. Before, it is too early ' +
-      'to delete them: a transaction that began when the index was write-only can still add one.',
-  );
+      'that the index cannot be built, and only while the schema has the job.';
+    return { rule: 'new job', problem, values: { jobs: [jobs, left] } };
+  }
+  if (jobs.length === 0 || left.length > 0 || to === 'public' || !hasTable(after, job)) return undefined;
+  if (to !== 'absent') {
+    const problem = `The job was removed when the index was ${to}. So no node continues it.`;
+    return { rule: 'early end', problem, values: { jobs: [jobs, left] } };
+  }
+  if (progress.isEmptied) return undefined;
+  const problem =
+    'The job was removed, and the entries of the index were not deleted after it had become absent. ' +
+    'Entries that are left now stay forever. Before, it is too early ' +
+    'to delete them: a transaction that began when the index was write-only can still add one.';
+  return { rule: 'entries', problem, values: { jobs: [jobs, left] } };
 }
 
 /**
@@ -153,7 +198,11 @@ function otherDefinitions({ tables }: Schema): ReadonlySet<string> {
  * The parts of the schema that no job of this index may change, keyed by a readable name. The order of jobs and fields
  * is ignored.
  */
-function othersIn({ databases, tables, jobs, nextTableId, rowFormat }: Schema): ReadonlyMap<string, string> {
+function othersIn(
+  { databases, tables, jobs, nextTableId, rowFormat }: Schema,
+  own: IndexJob,
+  skipped: ReadonlySet<object>,
+): ReadonlyMap<string, string> {
   const others = new Map(
     Object.entries({
       databases: JSON.stringify(databases),
@@ -161,18 +210,17 @@ function othersIn({ databases, tables, jobs, nextTableId, rowFormat }: Schema): 
       rowFormat: String(rowFormat),
     }),
   );
-  for (const { indexes, version, ...table } of tables) {
-    const isOwn = table.id === INDEX.tableId;
+  for (const { indexes, version, ...table } of tables.filter((each) => !skipped.has(each))) {
+    const isOwn = table.id === own.tableId;
     others.set(`table ${table.id}`, printFields({ ...table, version: isOwn ? 0 : version }));
     for (const index of indexes)
-      if (!isOwn || index.id !== INDEX.indexId)
-        others.set(`index ${index.id} of table ${table.id}`, printFields(index));
+      if (!isOwn || index.id !== own.indexId) others.set(`index ${index.id} of table ${table.id}`, printFields(index));
   }
-  for (const job of jobs) if (!isOwnJob(job)) others.set(`the job ${printFields(job)}`, '');
+  for (const job of jobs) if (!isOfIndex(job, own)) others.set(`the job ${printFields(job)}`, '');
   return others;
 }
 
-function printFields(data: object): string {
+export function printFields(data: object): string {
   return JSON.stringify(Object.fromEntries(Object.entries(data).sort(([left], [right]) => (left < right ? -1 : 1))));
 }
 

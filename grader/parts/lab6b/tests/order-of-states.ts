@@ -7,9 +7,9 @@ import type { IndexState } from '#kit/sql/table';
 import { returns } from '#harness/trace/facts';
 
 /** A state, and the states that may follow it. */
-type Step = readonly [from: IndexState | 'absent', ...to: (IndexState | 'absent' | undefined)[]];
+export type Step = readonly [from: IndexState | 'absent', ...to: (IndexState | 'absent' | undefined)[]];
 
-const ADDED: readonly Step[] = [
+export const ADDED: readonly Step[] = [
   ['absent', 'delete-only'],
   ['delete-only', 'write-only'],
   ['write-only', 'backfill'],
@@ -17,7 +17,7 @@ const ADDED: readonly Step[] = [
   ['public', undefined],
 ];
 
-const DROPPED: readonly Step[] = [
+export const DROPPED: readonly Step[] = [
   ['public', 'write-only'],
   ['backfill', 'write-only', 'delete-only'],
   ['write-only', 'delete-only'],

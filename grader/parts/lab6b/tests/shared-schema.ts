@@ -12,7 +12,7 @@ import { contains } from '#kit/store/key-range';
 import { Unavailable } from '#kit/unavailable';
 import { quantity } from '#kit/quantity';
 
-import { INDEX, checkStep, hasTable, jobsIn, stateAfterStep, stateIn } from './job-rules';
+import { INDEX, checkStep, hasTable, isUnread, jobsIn, stateAfterStep, stateIn } from './job-rules';
 import type { SchemaPadding } from './padded-schema';
 
 /** An upper bound for the host calls that any job needs. */
@@ -179,7 +179,7 @@ export class SharedSchema {
         const state = stateIn(this.schema);
         this.note(`deleteEntries is called in this state: ${this.shown()}`);
         check(
-          state === 'absent' || state === 'delete-only',
+          isUnread(state),
           'steps of a job',
           () =>
             this.describe(

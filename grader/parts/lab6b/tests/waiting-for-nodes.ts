@@ -112,10 +112,7 @@ function checkDrawn(nodesBehind: NodesBehind, draws: Draws): void {
       expiresAtMs: times.nowMs - times.commitMs + draws.oneOf([-60_000, -1, 0, 1, 60_000]),
     };
   });
-  const behind = leases
-    .filter(({ expiresAtMs }) => times.nowMs <= expiresAtMs + times.commitMs)
-    .filter(({ version, older }) => [version, older[table.id] ?? Infinity].some((used) => used < table.version))
-    .map(({ node }) => node);
+  const behind = expectedNodes(table, leases, times);
   const found = nodesBehind(table, leases.map(frozen), times).map(({ node }) => node);
   check(
     printNodes(found) === printNodes(behind),
@@ -127,6 +124,14 @@ function checkDrawn(nodesBehind: NodesBehind, draws: Draws): void {
       `${leases.map((lease) => `  ${JSON.stringify(lease)}`).join('\n')}`,
     () => ({ unsafe: missesNode(behind, found) }),
   );
+}
+
+/** The ids of the nodes that `nodesBehind` must return. */
+export function expectedNodes(...[table, leases, times]: Parameters<NodesBehind>): readonly string[] {
+  return leases
+    .filter(({ expiresAtMs }) => times.nowMs <= expiresAtMs + times.commitMs)
+    .filter(({ version, older }) => [version, older[table.id] ?? Infinity].some((used) => used < table.version))
+    .map(({ node }) => node);
 }
 
 /**

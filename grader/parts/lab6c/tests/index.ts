@@ -1,3 +1,4 @@
+import { checkDetailsOnlyIn } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
 import { padded } from '#grader/parts/scenarios/padded-tests';
 
@@ -8,19 +9,23 @@ import { fewReads, firstChanges, laterChanges } from './region-changes';
 import { meanwhile, oldestLock } from './resolved-timestamps';
 import { changedRegions, earlyCommits, everything, twoPhases } from './whole-feeds';
 
-export const tests: readonly GradedTest[] = [
-  firstChanges,
-  laterChanges,
-  fewReads,
-  oldestLock,
-  padded(meanwhile),
-  padded(errors),
-  oneOrder,
-  padded(ranges),
-  copiedOnce,
-  padded(copies),
-  twoPhases,
-  earlyCommits,
-  changedRegions,
-  everything,
-];
+const paddedCopies = padded(copies);
+const wholeFeeds = [twoPhases, earlyCommits, changedRegions, everything];
+
+// A whole feed fails only if its resolved timestamp lags by seconds, or stands still.
+export const tests: readonly GradedTest[] = checkDetailsOnlyIn(
+  { 'early resolved timestamps': [oldestLock, paddedCopies, ...wholeFeeds] },
+  [
+    firstChanges,
+    laterChanges,
+    fewReads,
+    oldestLock,
+    padded(meanwhile),
+    padded(errors),
+    oneOrder,
+    padded(ranges),
+    copiedOnce,
+    paddedCopies,
+    ...wholeFeeds,
+  ],
+);

@@ -219,6 +219,7 @@ async function joined(context: ScenarioContext): Promise<void> {
   const [early, late] = [change('a', '1', 11n, 12n), change('x', '1', 13n, 14n)];
   merger.add(keys('m', ''), [late], 20n);
   merger.expectResolvedIn({}, 0n, 'Only the keys from "m" on are known up to 20.');
+  merger.expectResolvedIn(keys('m', ''), 20n, 'The keys from "m" on are known up to 20.');
   merger.add({}, [early, late], 16n);
   merger.expectTake(transactionsOf([early, late]), 16n, 'ranges of regions', 'The change of "x" was added twice.');
   merger.expectResolvedIn(

@@ -274,7 +274,7 @@ async function manyChanges(context: ScenarioContext): Promise<void> {
 }
 
 /** An upper bound for the reads per change that an efficient solution needs. */
-const READS_MAX = 5;
+export const READS_MAX = 5;
 
 /** The number of keys in the region. It is far above `READS_MAX`, so that a full scan is detected. */
 const SOME = 100;

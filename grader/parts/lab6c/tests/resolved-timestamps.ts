@@ -18,7 +18,7 @@ import { quantity } from '#kit/quantity';
 import { composeTimestamp, printTimestamp } from '#kit/timestamp';
 
 import { changeAt } from './scenarios/compare-changes';
-import { FeedRegion, type Moment } from './scenarios/feed-region';
+import { type CheckedFeed, FeedRegion, type Moment, checkResolved } from './scenarios/feed-region';
 import { followRandomRegion } from './scenarios/random-region';
 import { otherKeys } from './scenarios/source-history';
 import { locksOfTwoRegions } from './several-feeds';
@@ -330,8 +330,16 @@ async function commitDuring(
     `A transaction has committed "a" during the ${call} call of next(): ${moment}. ` +
     'This call did not return the change, so the next one must.';
   if (changes.length === 0) await feed.expectNext({ changes: [changeAt('a', '1', commit)], why });
-  await region.expectPresent(
-    feed,
-    `A transaction has committed "a" during the ${call} call of next(): ${moment}. No lock is left.`,
-  );
+  await expectProgress(region, feed, commit);
+}
+
+/** The test `oldest-lock` demands the latest resolved timestamp. This one only demands that a feed does not stand still. */
+async function expectProgress(region: FeedRegion, feed: CheckedFeed, commit: bigint): Promise<void> {
+  let { resolved } = await feed.next();
+  for (let minutes = 0; resolved < commit && minutes < 2; minutes++) {
+    region.lastTimestamp += MINUTE;
+    ({ resolved } = await feed.next());
+  }
+  const why = `A transaction has committed "a" at ${printTimestamp(commit)}, and no lock is left.`;
+  checkResolved(resolved, [commit, region.lastTimestamp], why);
 }

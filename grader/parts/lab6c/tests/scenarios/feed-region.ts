@@ -326,16 +326,28 @@ export class CheckedFeed {
   async expectResolved(expected: bigint, why: string, latest = (): bigint => expected): Promise<void> {
     const { resolved } = await this.next(why);
     const max = latest();
-    check(
-      resolved === expected || resolved === expected - 1n || (resolved > expected && resolved <= max),
-      'resolved timestamp',
-      () => `${why} Expected the resolved timestamp ${printTimestamp(expected)}, found ${printTimestamp(resolved)}.`,
-      () => ({
-        unsafe: resolved > max,
-        comparison: compareValues(printTimestamp(expected), printTimestamp(resolved), 'resolved'),
-      }),
-    );
+    checkResolved(resolved, [expected - 1n, max > expected ? max : expected], why, resolved > max);
   }
+}
+
+/** The earliest and the latest resolved timestamp that a call may return. */
+export type ResolvedRange = readonly [min: bigint, max: bigint];
+
+/** @param why sentences for the failure message that explain the range */
+export function checkResolved(found: bigint, allowed: ResolvedRange, why: string, unsafe = found > allowed[1]): void {
+  const [min, max] = allowed;
+  check(
+    min <= found && found <= max,
+    'resolved timestamp',
+    () =>
+      `${why} Expected the resolved timestamp ${printResolved(allowed)}, found ${printTimestamp(found)}.` +
+      (found < min ? ' That is safe, but it delays the whole feed.' : ''),
+    () => ({ unsafe, comparison: compareValues(printResolved(allowed), printTimestamp(found), 'resolved') }),
+  );
+}
+
+export function printResolved([min, max]: ResolvedRange): string {
+  return min === max ? printTimestamp(min) : `${printTimestamp(min)} to ${printTimestamp(max)}`;
 }
 
 function describeFound({

@@ -18,7 +18,7 @@ import { WriteKind, encodeWrite } from '#kit/mvcc/write';
 import { composeTimestamp, printTimestamp } from '#kit/timestamp';
 
 import { describeChangeAt } from './compare-changes';
-import { type CheckedFeed, FeedRegion } from './feed-region';
+import { type CheckedFeed, FeedRegion, printResolved } from './feed-region';
 
 const STEPS = purpose('changes: transactions of a region');
 const STEP_COUNT = 120;
@@ -242,22 +242,20 @@ class RandomRegion {
   }
 
   /**
-   * Checks the resolved timestamp. It is enough to resolve up to the oldest lock. A feed may go further: a lock of kind
-   * `Lock` never becomes a change, nor does a copy that the feed skips. See also `boundOf`.
+   * Checks the resolved timestamp. It is enough to resolve up to the oldest lock. A feed may go further: see
+   * `boundOf`.
    * @param present the last timestamp allocated before the call
    */
   private checkResolved(follower: Follower, found: bigint, present: bigint, what: string): void {
     const { resolved: before, options } = follower;
     const locks = this.locked.map(({ lock }) => lock);
-    const bounds = this.locked
-      .filter(({ lock }) => lock.kind !== WriteKind.Lock && !(options.skipsCopies && lock.origin !== undefined))
-      .flatMap((mutation) => boundOf(mutation) ?? []);
+    const bounds = this.locked.flatMap(({ lock, outcome }) => boundOf(lock, outcome.commit, options) ?? []);
     const oldest = minOf([present + 1n, ...locks.map(({ startTimestamp }) => startTimestamp)]);
     const [min, max] = [oldest - 1n, minOf([this.region.lastTimestamp, ...bounds])].map((bound) =>
       bound > before ? bound : before,
     );
     if (max! > follower.safe) follower.safe = max!;
-    const expected = oldest > before ? oldest : before;
+    const expected = printResolved([min!, max!]);
     check(
       min! <= found && found <= max!,
       'resolved timestamp',
@@ -266,13 +264,13 @@ class RandomRegion {
         return (
           `${what} Its resolved timestamp was ${printTimestamp(before)}, and the oracle says ` +
           `${printTimestamp(this.region.lastTimestamp)}. ` +
-          `Expected ${printTimestamp(expected)}, found ${printTimestamp(found)}. ` +
+          `Expected ${expected}, found ${printTimestamp(found)}. ` +
           `The locks of the region:${shown}`
         );
       },
       () => ({
         unsafe: found > follower.safe,
-        comparison: compareValues(printTimestamp(expected), printTimestamp(found), 'resolved'),
+        comparison: compareValues(expected, printTimestamp(found), 'resolved'),
       }),
     );
   }
@@ -281,9 +279,14 @@ class RandomRegion {
 /**
  * The latest timestamp that is certainly before the change of a locked key; `undefined` if there will be no change. The
  * record of another key tells the outcome of a transaction, and an async-commit lock has a minimum commit timestamp.
+ * A lock of kind `Lock` never becomes a change, nor does a copy that the feed skips.
  */
-function boundOf({ lock: { asyncCommit, startTimestamp }, outcome: { commit } }: Mutation): bigint | undefined {
-  if (commit === 'rolled back') return undefined;
+export function boundOf(
+  { kind, origin, asyncCommit, startTimestamp }: Lock,
+  commit: Mutation['outcome']['commit'],
+  { skipsCopies }: RegionFeedOptions,
+): bigint | undefined {
+  if (kind === WriteKind.Lock || (skipsCopies && origin !== undefined) || commit === 'rolled back') return undefined;
   if (commit !== undefined) return commit - 1n;
   return asyncCommit === undefined ? startTimestamp : asyncCommit.minCommitTimestamp - 1n;
 }
@@ -292,7 +295,7 @@ function lockOf({ key, lock }: Mutation): WriteOperation {
   return { type: 'put', cf: 'lock', key: lockKey(key), value: encodeLock(lock) };
 }
 
-function minOf(timestamps: readonly bigint[]): bigint {
+export function minOf(timestamps: readonly bigint[]): bigint {
   return timestamps.reduce((min, timestamp) => (timestamp < min ? timestamp : min));
 }
 
