@@ -17,6 +17,8 @@ export type Detail =
   | 'boundary of the tolerance'
   /** In lab6a, keys tell their values apart, but are useless as the bounds of a scan. Most tests make no such scan. */
   | 'layout of keys'
+  /** In lab6a, a result shares memory with an argument or with another result. Most tests use each result at once. */
+  | 'shared results'
   /** In lab6c, a resolved timestamp is safe, but earlier than it could be. */
   | 'early resolved timestamps';
 

@@ -15,6 +15,7 @@ const KEEPS_DIFFERENCE: Clause = {
 const KEEPS_EARLIER_BYTES: Clause = {
   broken: 'changed the bytes that an earlier call had returned',
   hint: 'A transaction keeps the bytes of its rows until it commits. Do two results share a buffer?',
+  detail: 'shared results',
 };
 
 const DECODES_ROW: Clause = {
@@ -30,11 +31,13 @@ const RESPECTS_BOUNDS: Clause = {
 const COPIES_VALUES: Clause = {
   broken: 'returned a binary value that shares its memory with the bytes of the row',
   hint: 'The caller uses its buffer again. Which methods of a `Uint8Array` return a copy, and which return a view?',
+  detail: 'shared results',
 };
 
 const KEEPS_EARLIER_ROW: Clause = {
   broken: 'changed the row that an earlier call had returned',
   hint: 'A query decodes many rows before it uses them. Do two results share an array or a buffer?',
+  detail: 'shared results',
 };
 
 interface Rows {

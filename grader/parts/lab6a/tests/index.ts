@@ -13,7 +13,11 @@ const keyTests = [numbersInKeys, padded(textsInKeys), datesInKeys, padded(column
 const paddedUpdates = padded(updates);
 
 export const tests: readonly GradedTest[] = checkDetailsOnlyIn(
-  { 'layout of keys': keyTests, 'needless writes': [paddedUpdates] },
+  {
+    'layout of keys': keyTests,
+    'shared results': [storedRows, concurrentDuplicates, crashes],
+    'needless writes': [paddedUpdates],
+  },
   [
     ...keyTests,
     storedRows,

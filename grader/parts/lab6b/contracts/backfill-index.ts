@@ -110,7 +110,6 @@ class ObservedBackfill {
 
   watch(host: SchemaHost): void {
     const { call, table, index } = this;
-    call.given(() => `The keys of the table's rows begin with ${printKey(rowPrefix(table))}.`);
     call.watch(host, 'beginBatch', (effect) => {
       this.errors.follow(effect);
       effect.onReturn((batch) => this.watchBatch(batch, effect));
@@ -162,7 +161,12 @@ class ObservedBackfill {
     const { call } = this;
     const foreign = rows.find(({ key }) => !contains(this.rows, key));
     const scan = this.coverage.scans.at(-1)?.effect;
-    call.check(!foreign, ADDS_ONLY_ROWS, () => ({ key: ['the key of a row', printKey(foreign!.key)] }), scan);
+    call.check(
+      !foreign,
+      ADDS_ONLY_ROWS,
+      () => ({ key: [`begins with ${printKey(this.rows.start)}`, printKey(foreign!.key)] }),
+      scan,
+    );
     const stale = rows.filter(({ key }) => !read.has(keyId(key))).length;
     call.expect(ADDS_CURRENT_ROWS, { 'rows of other batches': [0, stale] }, effect);
   }
@@ -200,6 +204,7 @@ class ObservedBackfill {
     }
     const clause = last?.unfilled === undefined ? READS_ALL_ROWS : COMMITS_ROWS;
     const values = { 'entries are written up to': [printKey(rows.end), printKey(reached)] } as const;
+    call.given(() => `The keys of the table's rows go from ${printKey(rows.start)} to ${printKey(rows.end)}.`);
     call.check(false, clause, () => values, last?.scan.effect);
   }
 }

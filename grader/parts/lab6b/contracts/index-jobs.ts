@@ -11,6 +11,7 @@ import {
   type Progress,
   type WrongStep,
   findWrongStep,
+  hasTable,
   isUnread,
   jobsIn,
   listJobs,
@@ -183,7 +184,9 @@ class ObservedJob {
       }));
     });
     call.onThrow((error) => {
-      if (error === this.failure) this.checkNoJob(DROPS_IMPOSSIBLE, this.hasGivenUp ? 'dropIndex' : 'addIndex');
+      // If the table is gone, the next call can remove the job.
+      if (error !== this.failure || (this.schema && !hasTable(this.schema, job))) return;
+      this.checkNoJob(DROPS_IMPOSSIBLE, this.hasGivenUp ? 'dropIndex' : 'addIndex');
     });
   }
 

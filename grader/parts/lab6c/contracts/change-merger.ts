@@ -51,6 +51,8 @@ class Answers {
   readonly repeats = new Map<string, Call>();
   /** The last call of `add` with each timestamp that was too old for some of its keys. */
   readonly late = new Map<bigint, Call>();
+  lastAdd: Call | undefined;
+  /** The changes up to this timestamp were taken. */
   taken: bigint;
 
   constructor(
@@ -67,6 +69,7 @@ class Answers {
   }
 
   add(call: Call, range: KeyRange, { changes, resolved }: RegionChanges): void {
+    this.lastAdd = call;
     for (const change of changes.filter(({ key }) => contains(this.range, key))) {
       const version = versionOf(change);
       if (change.commitTimestamp <= this.taken || this.untaken.has(version)) this.repeats.set(version, call);
@@ -111,9 +114,11 @@ export const CHANGE_MERGER: Contracts<typeof ChangeMerger> = {
       const answers = mergers.get(call.self as object)!;
       const expected = answers.resolvedIn(range);
       // While `add` runs, it can ask for the timestamps from before its answer.
-      call.requires(expected !== undefined && call.caller?.self !== call.self);
+      const isChecked = expected !== undefined && (call.caller === undefined || call.caller !== answers.lastAdd);
+      call.requires(isChecked);
+      if (!isChecked) return;
       call.given(() => `It got the keys from ${printKeys(range)}.`);
-      call.onReturn((yours) => checkResolved(call, answers, expected!, yours));
+      call.onReturn((yours) => checkResolved(call, answers, expected, yours));
     },
     take(call) {
       const answers = mergers.get(call.self as object)!;

@@ -80,7 +80,7 @@ const ASKS_ORACLE_FIRST: Clause = {
 
 const PROMISES_LATEST: Clause = {
   broken: 'returned a resolved timestamp that is safe, but earlier than it could be',
-  hint: 'Which locks does your feed believe to exist? Does it follow each operation on `lock`, in the order of `applied`?',
+  hint: 'What holds your promise back? If it is a lock: do you follow each operation on `lock`, in the order of `applied`?',
   detail: 'early resolved timestamps',
 };
 

@@ -214,7 +214,7 @@ export const copies = gradedTest('lab6c', 'copies', {
   async run(context) {
     for (const part of [leftOut, included, inBothDirections]) await context.part(part);
     for (const actor of [8, 9, 10])
-      await context.part((part) => followRandomRegion(part, actor, { copies: true, resolved: true }));
+      await context.part((part) => followRandomRegion(part, actor, { copies: true, resolved: 'advancing' }));
   },
 });
 

@@ -12,7 +12,7 @@ import { changedRegions, earlyCommits, everything, twoPhases } from './whole-fee
 const paddedCopies = padded(copies);
 const wholeFeeds = [twoPhases, earlyCommits, changedRegions, everything];
 
-// A whole feed fails only if its resolved timestamp lags by seconds, or stands still.
+// Only `oldest-lock` fails for a small lag. The other listed tests fail if the resolved timestamp stands still.
 export const tests: readonly GradedTest[] = checkDetailsOnlyIn(
   { 'early resolved timestamps': [oldestLock, paddedCopies, ...wholeFeeds] },
   [

@@ -15,10 +15,10 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, PADDING, PADDING_MAX, among, padding } from '#harness/scenario/padding';
 import { WriteKind } from '#kit/mvcc/write';
 import { quantity } from '#kit/quantity';
-import { composeTimestamp, printTimestamp } from '#kit/timestamp';
+import { printTimestamp } from '#kit/timestamp';
 
 import { changeAt } from './scenarios/compare-changes';
-import { type CheckedFeed, FeedRegion, type Moment, checkResolved } from './scenarios/feed-region';
+import { FeedRegion, MINUTE, type Moment } from './scenarios/feed-region';
 import { followRandomRegion } from './scenarios/random-region';
 import { otherKeys } from './scenarios/source-history';
 import { locksOfTwoRegions } from './several-feeds';
@@ -43,7 +43,7 @@ export const oldestLock = gradedTest('lab6c', 'oldest-lock', {
     ])
       await context.part(part);
     for (const actor of [3, 4, 5, 6, 7])
-      await context.part((part) => followRandomRegion(part, actor, { resolved: true }));
+      await context.part((part) => followRandomRegion(part, actor, { resolved: 'latest' }));
     await context.part(locksOfTwoRegions);
     await context.part(lockDuringCall);
     await context.part(longLock);
@@ -224,8 +224,6 @@ async function locksInLongBacklog(context: ScenarioContext): Promise<void> {
   await feed.expectResolved(60n, `${why} Now "x" is unlocked.`);
 }
 
-const MINUTE = composeTimestamp({ physicalMs: 60_000, logical: 0 });
-
 /** A lock stays for hours, while other locks come and go. Then its transaction commits at an early timestamp. */
 async function longLock(context: ScenarioContext): Promise<void> {
   const region = await FeedRegion.start(context, [storedValue('z', '1', 50n), lockedBy('z', 50n)], 0);
@@ -330,16 +328,5 @@ async function commitDuring(
     `A transaction has committed "a" during the ${call} call of next(): ${moment}. ` +
     'This call did not return the change, so the next one must.';
   if (changes.length === 0) await feed.expectNext({ changes: [changeAt('a', '1', commit)], why });
-  await expectProgress(region, feed, commit);
-}
-
-/** The test `oldest-lock` demands the latest resolved timestamp. This one only demands that a feed does not stand still. */
-async function expectProgress(region: FeedRegion, feed: CheckedFeed, commit: bigint): Promise<void> {
-  let { resolved } = await feed.next();
-  for (let minutes = 0; resolved < commit && minutes < 2; minutes++) {
-    region.lastTimestamp += MINUTE;
-    ({ resolved } = await feed.next());
-  }
-  const why = `A transaction has committed "a" at ${printTimestamp(commit)}, and no lock is left.`;
-  checkResolved(resolved, [commit, region.lastTimestamp], why);
+  await region.expectProgress(feed, (await feed.next()).resolved, commit);
 }

@@ -17,7 +17,7 @@ import type { RegionChanges, RegionFeedHost, RegionFeedOptions } from '#kit/chan
 import type { Engine, WriteBatch } from '#kit/engine';
 import type { Runtime } from '#kit/runtime';
 import { batchItems } from '#kit/store/describe-record';
-import { printTimestamp } from '#kit/timestamp';
+import { composeTimestamp, printTimestamp } from '#kit/timestamp';
 import { returns } from '#harness/trace/facts';
 import { withSubject } from '#harness/verdict/subject';
 
@@ -31,6 +31,8 @@ interface RegionService {
   readonly engine: Engine;
   readonly runtime: Runtime;
 }
+
+export const MINUTE = composeTimestamp({ physicalMs: 60_000, logical: 0 });
 
 export interface Expected {
   /** In any order. */
@@ -162,6 +164,20 @@ export class FeedRegion {
   /** Calls a feed of this region, which has no locks. It must promise a new timestamp of the host. */
   expectPresent(feed: CheckedFeed, why: string): Promise<void> {
     return feed.expectResolved(this.lastTimestamp + 1n, why, () => this.lastTimestamp);
+  }
+
+  /**
+   * Expects that a feed of this region, which has no locks, promises `timestamp` soon. Only the test `oldest-lock`
+   * demands that at once.
+   * @param resolved the result of the feed's last call
+   */
+  async expectProgress(feed: CheckedFeed, resolved: bigint, timestamp: bigint): Promise<void> {
+    for (let minutes = 0; resolved < timestamp && minutes < 2; minutes++) {
+      this.lastTimestamp += MINUTE;
+      ({ resolved } = await feed.next());
+    }
+    const why = `The last transaction had ended by ${printTimestamp(timestamp)}, and no lock is left.`;
+    checkResolved(resolved, [timestamp, this.lastTimestamp], why);
   }
 
   private host(readers: CountedReader[]): RegionFeedHost {
@@ -334,7 +350,7 @@ export class CheckedFeed {
 export type ResolvedRange = readonly [min: bigint, max: bigint];
 
 /** @param why sentences for the failure message that explain the range */
-export function checkResolved(found: bigint, allowed: ResolvedRange, why: string, unsafe = found > allowed[1]): void {
+function checkResolved(found: bigint, allowed: ResolvedRange, why: string, unsafe = found > allowed[1]): void {
   const [min, max] = allowed;
   check(
     min <= found && found <= max,

@@ -33,7 +33,8 @@ const LONGER_THAN_TTL = composeTimestamp({ physicalMs: 10 * TTL_MS, logical: 0 }
  * another cluster. Students add them one by one.
  */
 export interface Subjects {
-  readonly resolved?: boolean;
+  /** Whether each resolved timestamp must be the latest one, or only safe, and advance in the end. */
+  readonly resolved?: 'latest' | 'advancing';
   readonly copies?: boolean;
 }
 
@@ -111,7 +112,11 @@ class RandomRegion {
       await draws.oneOf(steps)();
     }
     while (this.locked.length > 0) await this.unlock();
-    for (const follower of this.followers) await this.call(follower);
+    const end = region.lastTimestamp;
+    for (const follower of this.followers) {
+      await this.call(follower);
+      if (this.subjects.resolved === 'advancing') await region.expectProgress(follower.feed, follower.resolved, end);
+    }
   }
 
   /** A prewrite, or a commit in one phase. */
@@ -236,7 +241,7 @@ class RandomRegion {
       .filter(({ commitTimestamp, isCopy }) => commitTimestamp > from && !(isCopy && skipsCopies));
     const property = this.subjects.copies === true ? 'copies' : 'changes of a region';
     follower.feed.checkChanges(expected, { changes, resolved }, property, what, describeWithStart);
-    if (this.subjects.resolved === true) this.checkResolved(follower, resolved, present, what);
+    if (this.subjects.resolved !== undefined) this.checkResolved(follower, resolved, present, what);
     follower.seen = this.committed.length;
     follower.resolved = resolved;
   }
@@ -251,7 +256,8 @@ class RandomRegion {
     const locks = this.locked.map(({ lock }) => lock);
     const bounds = this.locked.flatMap(({ lock, outcome }) => boundOf(lock, outcome.commit, options) ?? []);
     const oldest = minOf([present + 1n, ...locks.map(({ startTimestamp }) => startTimestamp)]);
-    const [min, max] = [oldest - 1n, minOf([this.region.lastTimestamp, ...bounds])].map((bound) =>
+    const earliest = this.subjects.resolved === 'latest' ? oldest - 1n : before;
+    const [min, max] = [earliest, minOf([this.region.lastTimestamp, ...bounds])].map((bound) =>
       bound > before ? bound : before,
     );
     if (max! > follower.safe) follower.safe = max!;

@@ -9,7 +9,7 @@ import { WriteKind, decodeWrite, encodeWrite } from '#kit/mvcc/write';
 import { quantity } from '#kit/quantity';
 import { changesOn, transactionsOf } from '#grader/parts/scenarios/changes/committed-changes';
 
-import { type CheckedFeed, FeedRegion } from './feed-region';
+import { type CheckedFeed, FeedRegion, MINUTE } from './feed-region';
 
 type Name = 'first' | 'second';
 
@@ -49,6 +49,8 @@ export class TwoClusters {
 
   private async copy(source: Cluster, target: Cluster): Promise<void> {
     const { copyChanges } = target.region.load('#labs/lab6c/copy-changes');
+    // This test does not demand the latest resolved timestamp, so time passes before each call.
+    source.region.lastTimestamp += MINUTE;
     source.merger.add({}, await source.feed.next());
     await copyChanges(targetOf(target), source.merger.take());
   }
