@@ -16,7 +16,13 @@ export type Detail =
   /** In lab3c, the balancer omits a move that would make the source and the target equally full. */
   | 'boundary of the tolerance'
   /** In lab5, a lease, a promise or the ignoring of requests is safe, but shorter or longer than the page allows. */
-  | 'safe durations';
+  | 'safe durations'
+  /** In lab6a, keys tell their values apart, but are useless as the bounds of a scan. Most tests make no such scan. */
+  | 'layout of keys'
+  /** In lab6a, a result shares memory with an argument or with another result. Most tests use each result at once. */
+  | 'shared results'
+  /** In lab6c, a resolved timestamp is safe, but earlier than it could be. */
+  | 'early resolved timestamps';
 
 /** The details that a test does not check. */
 export type Overlooked = readonly Detail[];
