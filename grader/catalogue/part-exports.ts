@@ -1,7 +1,6 @@
 /** What the folder of a part gives to the framework. */
 import type { Workload } from '#grader/costs/workload';
 import type { FigureValues } from '#harness/scenario/run-scenario';
-import type { Property } from '#harness/verdict/property';
 
 import type { FreeRun } from './free-run-size';
 import type { GradedTest } from './graded-test';

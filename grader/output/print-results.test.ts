@@ -181,7 +181,7 @@ test('the summary names each violated safety property once, and says nothing abo
   const tests = ['lab1/delete', 'lab2b/crashes'].map((id) => failed(id, { rule: 'linearizability', unsafe: true }));
   expect(print(tests).trimEnd().split('\n').slice(-2)).toEqual([
     'This solution is unsafe. A run has violated: linearizability.',
-    'The test lab1/delete shows the harm.',
+    'The test lab2b/crashes shows the harm.',
   ]);
   for (const test of [failed('lab1/delete'), passed('lab1/delete')]) expect(print([test])).not.toContain('safe');
 });

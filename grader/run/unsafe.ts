@@ -48,9 +48,13 @@ export function describeUnsafe<Test extends Outcome>(
 ): string[] {
   const first = tests.find(isUnsafe);
   if (first === undefined) return [];
-  const isSimulated = (test: Test): boolean =>
-    isUnsafe(test) && test.failure!.rule === first.failure!.rule && findTest(test.id, EDITION)?.method === 'simulation';
-  const shown = tests.find(isSimulated) ?? first;
+  const alike = tests.filter((test) => isUnsafe(test) && test.failure!.rule === first.failure!.rule);
+  const shown = alike.find(({ id }) => isSimulation(id)) ?? first;
   const properties = unsafeProperties(tests).join(', ');
   return [`This solution is unsafe. A run has violated: ${properties}.\nThe test ${nameOf(shown)} shows the harm.`];
+}
+
+function isSimulation(id: string): boolean {
+  const test = findTest(id, EDITION);
+  return test?.kind === 'simulated' && test.method === 'simulation';
 }

@@ -19,7 +19,7 @@ test('the misspelled name of a function or a method is found with its line', () 
     'raw-api.ts': (text) => text.replace('function rawGet', 'function rawGett'),
     'standalone-storage.ts': (text) => text.replace('async start()', 'async strat()'),
   });
-  const find = (called) => misspelling(called, [`${solution.folder}/lab1`], { isOwnCall: false })?.advice;
+  const find = (called: string) => misspelling(called, [`${solution.folder}/lab1`], { isOwnCall: false })?.advice;
   try {
     expect(find('rawGet')).toMatch(/^Did you mean rawGet instead of rawGett \(.*raw-api\.ts:\d+\)\?$/);
     expect(find('start')).toMatch(/instead of strat \(.*standalone-storage\.ts:\d+\)\?$/);
@@ -33,14 +33,14 @@ test.each([
   [
     'a call',
     'writ',
-    (text) => text.replace('engine.write(', 'engine.writ('),
+    (text: string) => text.replace('engine.write(', 'engine.writ('),
     'call',
     /^Did you mean write instead of writ\?$/,
   ],
   [
     'a method',
     'write',
-    (text) => text.replace('async write(', 'async writ('),
+    (text: string) => text.replace('async write(', 'async writ('),
     'declaration',
     /write instead of writ \(/,
   ],

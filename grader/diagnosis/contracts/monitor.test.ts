@@ -1,6 +1,7 @@
 /**
  * Goal: a contract sees calls and effects in any style of code, and changes nothing. Method: instrument small modules.
  */
+import type { BrokenClause } from '#harness/report/story/clue';
 import { milestones } from '#harness/simulation/milestones';
 
 import type { Call, Effect } from './contract';
@@ -95,7 +96,7 @@ test.each([
     },
   });
   f();
-  const [clue] = monitor.clues;
+  const clue = monitor.clues[0] as BrokenClause;
   expect([clue.claim, clue.alsoBroken]).toEqual(['`f` did wrong', expected]);
 });
 

@@ -12,7 +12,7 @@ import { padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import { quantity } from '#kit/quantity';
 import { describeConfChange, makeEntry, makeMessage } from '#kit/raft/message';
-import type { RaftStatus } from '#kit/raft/state';
+import type { RaftState, RaftStatus } from '#kit/raft/state';
 import { MemoryRaftStorage } from '#kit/raft/storage';
 import { ConfChange, EntryType, type Message, MessageType } from '#kit/wire/raft';
 import type { CommittedEntry } from '#kit/wire/raft-server';

@@ -36,8 +36,8 @@ export function showLeaseRange({ leaseMsMin, leaseMsMax }: Durations, startMs = 
 }
 
 /** Rounds a time for a message. A solution may have returned anything. */
-export function roundMs(ms: unknown): unknown {
-  return typeof ms === 'number' ? Number(ms.toFixed(2)) : ms;
+export function roundMs(ms: unknown): string {
+  return String(typeof ms === 'number' ? Number(ms.toFixed(2)) : ms);
 }
 
 /**
