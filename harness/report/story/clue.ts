@@ -75,7 +75,7 @@ export function clauseSentence({ claim, step, isEarlier }: ShownClause): string 
 /** Warns that the marked clause need not be the one that the test has found. Empty if it is the only one. */
 export function secondMistake({ alsoBroken }: ShownClause): string[] {
   if (alsoBroken === undefined) return [];
-  return [`The same call also ${alsoBroken}. That may be a second mistake, and the one that the test has found.`];
+  return [`The same call also ${alsoBroken}. That is a consequence, or a second mistake that the test may have found.`];
 }
 
 /** Lines of code without their common indentation. A tab counts as two spaces. */
