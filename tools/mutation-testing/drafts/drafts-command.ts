@@ -3,6 +3,7 @@ import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { print, printError } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
+import { UsageError } from '#grader/usage-error';
 
 import { measureExplanations } from '../explanations/measure-explanations';
 import type { GradingFlags } from '../generated/generated-command';
@@ -10,7 +11,7 @@ import { printAll } from '../print-all';
 import { explainedParts, selectSuites } from '../select-mutants';
 import { takeShard } from '../shard';
 import { drawDrafts } from './draw-drafts';
-import { type DraftResult, type JudgedFailure, explainDraft } from './explain-draft';
+import { type DraftResult, type JudgedFailure, explainDraft, scriptedTests } from './explain-draft';
 
 interface Measure {
   readonly title: string;
@@ -58,7 +59,8 @@ const MEASURES: readonly Measure[] = [
 /** @returns `failed` if all drafts together miss the goal of a measure */
 export async function measureDrafts(names: readonly string[], count: number, flags: GradingFlags): Promise<ExitCode> {
   checkWritable(flags);
-  const parts = selectSuites(explainedParts(names));
+  const parts = selectSuites(explainedParts(names)).filter(({ name }) => scriptedTests(name).length > 0);
+  if (parts.length === 0) throw new UsageError('Drafts are graded with scripted tests, and these parts have none.');
   showProgress('Drawing the drafts');
   const drafts = takeShard(drawDrafts(parts, count, flags.sampleSeed ?? ''), flags.shard);
   const results = await printAll(flags, drafts.length, printDraft, (pool, folder) =>

@@ -31,14 +31,9 @@ export function drawDrafts(parts: readonly Part[], count: number, seed: string):
     const size = MUTANTS_MIN + (draw('size') % (MUTANTS_MAX - MUTANTS_MIN + 1));
     // If parts share a folder, a mutant belongs to the one whose test kills it.
     const candidates = zoo.filter(({ part, kill }) => part === folder && kill?.test.startsWith(`${name}/`) === true);
-    const order = candidates.sort((left, right) => draw(left.id) - draw(right.id));
-    let mutants: Mutant[] = [];
-    // A mutant that rewrites most of a short file leaves no room for others. The draft then begins with the next one.
-    for (let first = 0; mutants.length < MUTANTS_MIN && first < order.length; first++) {
-      mutants = [];
-      for (const mutant of order.slice(first))
-        if (mutants.length < size && fitTogether([...mutants, mutant])) mutants.push(mutant);
-    }
+    const mutants: Mutant[] = [];
+    for (const mutant of candidates.sort((left, right) => draw(left.id) - draw(right.id)))
+      if (mutants.length < size && fitTogether([...mutants, mutant])) mutants.push(mutant);
     assert(mutants.length >= MUTANTS_MIN, `${name} has too few mutants that fit together`);
     return { id, part: name, mutants };
   });

@@ -12,7 +12,7 @@ import { testResult } from '#grader/run/collect';
 import { checkCalls } from '#grader/run/explain/check-calls';
 import { inOrderOfWork } from '#grader/run/explain/order-of-work';
 import { foldersUpTo } from '#grader/run/plan/folders-up-to';
-import { select } from '#grader/run/plan/plan';
+import { type Selection, select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import type { ExplainTask, PartFolders } from '#grader/worker/task';
@@ -55,6 +55,12 @@ export function explainDraft(draft: Draft, options: ExplainOptions): Promise<Dra
   return new DraftGrade(draft, options).run();
 }
 
+/** The tests that grade a draft of this part. */
+export function scriptedTests(part: string): Selection['tests'] {
+  const { tests } = select({ parts: [part] }, EDITION);
+  return tests.filter(({ test }) => test.kind === 'simulated' && test.method === 'scripted');
+}
+
 class DraftGrade {
   private readonly files: Files;
   private readonly functions: ReadonlyMap<Mutant, readonly string[]>;
@@ -72,8 +78,7 @@ class DraftGrade {
 
   async run(): Promise<DraftResult> {
     const { id, part, mutants } = this.draft;
-    const { tests } = select({ parts: [part] }, EDITION);
-    const scripted = tests.filter(({ test }) => test.kind === 'simulated' && test.method === 'scripted');
+    const scripted = scriptedTests(part);
     const runs = await runTests(this.options.pool, this.foldersWith(mutants), scripted, { course: EDITION });
     const failed = inOrderOfWork(
       runs.filter((run) => run.verdict() !== 'pass'),
