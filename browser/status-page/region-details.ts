@@ -41,10 +41,11 @@ export function describeRegion(region: RegionStatus, silent: ReadonlySet<number>
 
 function describeFollower(
   store: number,
-  { learners, pending, lag, stalled = [], returning = [] }: RegionStatus,
+  { learners, pending, lag, stalled = [], returning = [], unheard = [] }: RegionStatus,
   silent: ReadonlySet<number>,
 ): string {
   if (silent.has(store)) return `store ${store} (does not answer)`;
+  if (unheard.includes(store)) return `store ${store} (has not answered this leader yet)`;
   const entriesBehind = lag.find(({ storeId }) => storeId === store)?.entries ?? 0;
   const notes: string[] = [];
   if (learners.includes(store)) notes.push('learner');

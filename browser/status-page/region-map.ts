@@ -66,7 +66,7 @@ export class RegionMap {
         node.setAttribute('aria-pressed', String(isSelected));
         node.title = `Region ${region.id}, ${leader}, keys ${keyRange(region)}`;
         node.tabIndex = isSelected ? 0 : -1;
-        range.className = region.leader === null ? 'range none' : 'range';
+        range.className = region.leader === null && !region.isElecting ? 'range none' : 'range';
         setText(label, String(region.id));
         rangeEnds(region).forEach((key, i) => setText(ends[i]!, key));
         this.showCells(cells, region);
@@ -86,11 +86,11 @@ export class RegionMap {
     });
   }
 
-  private roleOf({ stores, leader, pending, learners }: RegionStatus, storeId: number): Role {
+  private roleOf({ stores, leader, pending, unheard = [], learners }: RegionStatus, storeId: number): Role {
     if (!stores.includes(storeId)) return 'absent';
     if (this.silent.has(storeId)) return 'lost';
     if (leader === storeId) return 'leader';
-    if (pending.includes(storeId)) return 'pending';
+    if (pending.includes(storeId) && !unheard.includes(storeId)) return 'pending';
     return learners.includes(storeId) ? 'learner' : 'follower';
   }
 

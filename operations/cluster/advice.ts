@@ -2,7 +2,7 @@
 import { quantity } from '#kit/quantity';
 import { readClusterFile } from '#server/directory/cluster-file';
 import type { ClusterFile } from '#server/directory/cluster-record';
-import { type ClusterStatus, isComplete } from '#server/supervisor/cluster-status';
+import { type ClusterStatus, isAvailable } from '#server/supervisor/cluster-status';
 import { diagnose, type Diagnosis } from '#server/supervisor/diagnosis';
 import { healthOf } from '#server/supervisor/health';
 import { situationOf } from '#server/supervisor/situation';
@@ -26,8 +26,9 @@ export function adviceFor(status: ClusterStatus, options: AdviceOptions = {}): s
   const { record = readClusterFile(directory), isRunning = true, isDisturbed = false, code } = options;
   if (record === undefined || status.isStopping) return [];
   const diagnosis = diagnose(situationOf(status, record));
+  const isUnavailable = healthOf(status).verdict === 'unavailable';
   return [
-    ...describeDiagnosis(diagnosis, { directory, record, stores, isRunning, code }),
+    ...describeDiagnosis(diagnosis, { directory, record, stores, isRunning, isUnavailable, code }),
     ...(isDisturbed || stores.some(({ isStarting }) => isStarting) ? [] : hintsAboutCode(status, record, diagnosis)),
   ];
 }
@@ -85,7 +86,7 @@ function hintsAboutCode(status: ClusterStatus, record: ClusterFile, { verdict }:
   const hasScheduler = status.scheduler !== null || record.scheduler === undefined;
   // A cut network or a paused store explains a missing leader better than the code does.
   const isStoreUnreachable = status.stores.some(({ heardBy, isPaused }) => heardBy !== undefined || isPaused);
-  const hasLeaders = isStoreUnreachable || (isComplete(status.regions) && hasScheduler);
+  const hasLeaders = isStoreUnreachable || (isAvailable(status.regions) && hasScheduler);
   const runsHere = status.stores.some(({ id, process }) => process !== null && record.addresses.has(id));
   if (!hasCrashed && !isStuck && (hasLeaders || verdict !== 'whole' || !runsHere)) return [];
   // The `cluster.json` of an earlier release does not say whose code wrote the data, so a crash is reason enough.

@@ -13,6 +13,8 @@ export interface Reader {
   readonly stores: readonly Pick<StoreStatus, 'id' | 'address' | 'problem'>[];
   /** Whether its supervisor continues to run. */
   readonly isRunning: boolean;
+  /** Whether its status says that requests wait, which can be so even if a majority runs. Default: false. */
+  readonly isUnavailable?: boolean;
   /** The options that select the code of its stores, if they are known, and whether that code has the engine. */
   readonly code?: { readonly options: readonly string[]; readonly hasEngine: boolean } | undefined;
   /** The directories of stopped machines that `recover` was given. */
@@ -24,6 +26,8 @@ const VERDICTS: Readonly<Record<Diagnosis['verdict'], string>> = {
   waits: 'Too few replicas run for a majority. A store that is down may still have its data, so start it first.',
   broken: 'A majority of the replicas is lost. If you cannot get their folders back, the last writes may be lost too.',
 };
+
+const WHOLE_BUT_UNAVAILABLE = 'A majority of the replicas still has its data, but does not work together now.';
 
 const EMPTY_DISK =
   'On a machine with an empty disk, that command would create a second cluster. Its stores are gone for good, and ' +
@@ -38,7 +42,8 @@ export const SILENT_DISK =
 /** The lines of the advice; none if there is nothing to do. */
 export function describeDiagnosis({ verdict, steps, ifGone }: Diagnosis, reader: Reader): string[] {
   if (steps.length === 0) return [];
-  const lines = [VERDICTS[verdict], ...describeSteps(steps, reader)];
+  const opening = verdict === 'whole' && reader.isUnavailable === true ? WHOLE_BUT_UNAVAILABLE : VERDICTS[verdict];
+  const lines = [opening, ...describeSteps(steps, reader)];
   if (ifGone === undefined) return lines;
   const disks = ifGone.stores.length === 1 ? 'the disk of' : 'the disks of';
   const elsewhere = steps

@@ -86,7 +86,8 @@ function summary(status: ClusterStatus): string[] {
   const incomplete = regions.filter(({ stores, learners }) => stores.length - learners.length < replicas).length;
   const learning = regions.filter(({ learners }) => learners.length > 0).length;
   const joint = regions.filter((region) => region.joint !== null).length;
-  const leaderless = regions.filter(({ leader }) => leader === null).length;
+  const leaderless = regions.filter(({ leader, isElecting }) => leader === null && !isElecting).length;
+  const electing = regions.filter(({ isElecting }) => isElecting).length;
   return [
     `${describeRegions(regions)}, ${quantity(replicas, 'replica')} each.`,
     ...(incomplete > 0 ? [`${quantity(incomplete, 'region has', 'regions have')} fewer replicas.`] : []),
@@ -97,6 +98,7 @@ function summary(status: ClusterStatus): string[] {
     ...(joint > 0
       ? [`${quantity(joint, 'region is', 'regions are')} in a joint configuration: its replicas are changing.`]
       : []),
+    ...(electing > 0 ? [`${quantity(electing, 'region is', 'regions are')} electing a leader.`] : []),
     ...(leaderless > 0 ? [`${quantity(leaderless, 'region has', 'regions have')} no leader now.`] : []),
   ];
 }

@@ -63,6 +63,18 @@ test.each<[string, (peer: SampledPeer) => void]>([
   expect(watch.stalledStores(peer)).toEqual([]);
 });
 
+test('an election and a split are recent for three samples, and a peer that is first seen has not split', () => {
+  const watch = new StallWatch(() => 0);
+  const peer = new SampledPeer();
+  const after = (samples: number): boolean[] => {
+    for (let i = 0; i < samples; i++) watch.sample([peer]);
+    return [watch.isJustElected(peer), watch.hasJustSplit(peer)];
+  };
+  expect([after(0), after(2), after(1)].join(' ')).toBe('true,false true,false false,false');
+  Object.assign(peer.region, { regionEpoch: { version: 2 } });
+  expect([after(0), after(2), after(1)].join(' ')).toBe('false,true false,true false,false');
+});
+
 test('a store has just returned after its start and after a pause, and a leader is new after each election', () => {
   let nowMs = 0;
   const [watch, peer] = [new StallWatch(() => nowMs), new SampledPeer()];

@@ -1,7 +1,10 @@
 /** What `StallWatch` reads of a peer. */
 export interface LedPeer {
   readonly self: { readonly id: number };
-  readonly region: { readonly peers: readonly { readonly id: number; readonly storeId: number }[] };
+  readonly region: {
+    readonly peers: readonly { readonly id: number; readonly storeId: number }[];
+    readonly regionEpoch?: { readonly version: number } | undefined;
+  };
   status(): { readonly lastIndex: number };
   inspect(): {
     readonly role: string;
@@ -25,6 +28,9 @@ export const SAMPLE_INTERVAL_MS = 1_000;
 /** We count samples instead of time, so that a leader whose own process was paused does not blame its followers. */
 export const SAMPLES_UNTIL_STALLED = 10;
 
+/** A healthy region has settled after an election or a split before this many further samples are taken. */
+const SAMPLES_UNTIL_SETTLED = 3;
+
 /** If no sample was taken for this long, the process was paused. */
 const PAUSE_MS = 5_000;
 
@@ -40,6 +46,8 @@ export class StallWatch {
   private resumedAt = 0;
   /** For each leader, the number of samples when it was first seen in its term. */
   private readonly elections = new WeakMap<LedPeer, { readonly term: number; readonly at: number }>();
+  /** For each peer, the version of its region, and the number of samples when that was seen to change. */
+  private readonly splits = new WeakMap<LedPeer, { readonly version: number; readonly at: number }>();
 
   constructor(private readonly now: () => number = () => performance.now()) {
     this.sampledAtMs = now();
@@ -53,6 +61,7 @@ export class StallWatch {
     const behind = new Map<LedPeer, readonly Behind[]>();
     for (const peer of peers) {
       this.electedAt(peer);
+      this.splitAt(peer);
       const followers = this.followersBehind(peer);
       if (followers.length > 0) behind.set(peer, followers);
     }
@@ -75,6 +84,23 @@ export class StallWatch {
   isNewLeader(peer: LedPeer): boolean {
     const electedAt = this.electedAt(peer);
     return electedAt !== undefined && this.samples - electedAt <= SAMPLES_UNTIL_STALLED;
+  }
+
+  isJustElected(peer: LedPeer): boolean {
+    const electedAt = this.electedAt(peer);
+    return electedAt !== undefined && this.samples - electedAt < SAMPLES_UNTIL_SETTLED;
+  }
+
+  hasJustSplit(peer: LedPeer): boolean {
+    return this.samples - this.splitAt(peer) < SAMPLES_UNTIL_SETTLED;
+  }
+
+  /** Remembers when a region is first seen with a new version, and returns that; `-Infinity` if it never was. */
+  private splitAt(peer: LedPeer): number {
+    const version = peer.region.regionEpoch?.version ?? 0;
+    const last = this.splits.get(peer);
+    if (last?.version !== version) this.splits.set(peer, { version, at: last ? this.samples : -Infinity });
+    return this.splits.get(peer)!.at;
   }
 
   private wasPaused(): boolean {

@@ -69,6 +69,12 @@ export interface PeerInspection {
   readonly leads: boolean;
   /** Whether it leads, and was elected in the last ten seconds. */
   readonly isNewLeader?: boolean;
+  /** Whether it leads, and was elected in the last three seconds. Its followers may not have answered it yet. */
+  readonly isJustElected?: boolean;
+  /** Whether its region has split in the last three seconds. The store may still be creating the other half. */
+  readonly hasJustSplit?: boolean;
+  /** Whether it has led, heard from a leader, or been created in the last three seconds. */
+  readonly hadLeaderRecently?: boolean;
   /** The id of the leader's store; 0 if the peer knows no leader. */
   readonly leader?: number;
   /** Whether the peer is awake, and has heard from no leader for ten seconds. */
@@ -106,6 +112,9 @@ export interface SchedulerInspection {
 /** Ten seconds. A hibernating peer does not tick. */
 const MISSES_LEADER_TICKS = 200;
 
+/** Three seconds. That is more than the longest election timeout, and the election that follows it. */
+const ELECTION_TICKS_MAX = 60;
+
 export function inspectPeer(peer: Peer): PeerInspection {
   const { region, raft, approximateSize, bytesWritten } = peer;
   const { role, term } = raft.inspect();
@@ -116,6 +125,7 @@ export function inspectPeer(peer: Peer): PeerInspection {
     leads: role === 'leader',
     leader: peer.leaderStoreId(),
     missesLeader: peer.ticksWithoutLeader >= MISSES_LEADER_TICKS,
+    hadLeaderRecently: peer.ticksWithoutLeader < ELECTION_TICKS_MAX,
     pending: role === 'leader' ? pendingPeers(peer).map(({ storeId }) => storeId) : [],
     lag: role === 'leader' ? lagOfFollowers(peer) : [],
     ...(isMeasured && { bytes: approximateSize + bytesWritten }),

@@ -10,9 +10,11 @@ import {
   cutOffFollowers,
   hasJustReturned,
   isAnswering,
+  isElecting,
   type ReportedPeer,
   returningFollowers,
   stalledFollowers,
+  unheardFollowers,
   unreachableLeader,
   witnessesOf,
 } from './testimony';
@@ -116,6 +118,15 @@ export interface RegionStatus {
   readonly departed?: readonly number[];
   /** The store that leads the region; `null` if none does. */
   readonly leader: number | null;
+  /** Present only if there is no leader, but a majority has been electing one for less than three seconds. */
+  readonly isElecting?: true;
+  /** Present only in the three seconds after a split. The region of its other half may not be listed yet. */
+  readonly hasJustSplit?: true;
+  /**
+   * The stores that have not answered a leader that was elected in the last three seconds. They are in `pending`,
+   * because the leader does not know their logs, but they need not be behind. Missing if there are none.
+   */
+  readonly unheard?: readonly number[];
   /**
    * Present only if the leader cannot be reached from this machine, and a follower has named it. `pending`, `lag` and
    * `bytes` are then unknown, as in a region without a leader.
@@ -261,6 +272,28 @@ export function servesAllKeys(regions: readonly RegionStatus[]): boolean {
   return regions.length > 0 && !hasGap && regions.at(-1)!.endKey === '';
 }
 
+/** Like `servesAllKeys`, but also true during the splits and the short elections that a healthy cluster has. */
+export function isAvailable(regions: readonly RegionStatus[]): boolean {
+  return coversAllKeys(regions) && regions.every((region) => region.leader !== null || region.isElecting === true);
+}
+
+/**
+ * The stores answer at different times, so regions can overlap during a split, and its new half can be missing.
+ * @param regions in the order of their start keys
+ */
+export function coversAllKeys(regions: readonly RegionStatus[]): boolean {
+  let end = '';
+  let awaitsHalf = false;
+  for (const { startKey, endKey, hasJustSplit = false } of regions) {
+    if (startKey > end && !awaitsHalf) return false;
+    if (endKey === '') return true;
+    if (endKey <= end) continue;
+    end = endKey;
+    awaitsHalf = hasJustSplit;
+  }
+  return awaitsHalf;
+}
+
 function regionsOf(known: readonly KnownStore[]): RegionStatus[] {
   const byRegion = new Map<number, ReportedPeer[]>();
   for (const store of known)
@@ -293,16 +326,19 @@ function describeRegion(reported: readonly ReportedPeer[], known: readonly Known
   const cutOff = leaderId === null ? [] : cutOffFollowers(reported, answering);
   const returning = answering === undefined ? [] : returningFollowers(answering, known);
   const stalled = stores.filter((id) => behind.includes(id) || cutOff.includes(id));
+  const unheard = answering === undefined ? [] : unheardFollowers(answering);
+  const voters = { stores, learners: peer.learners ?? [], joint: peer.joint ?? null };
   return {
     id: peer.regionId,
     startKey: peer.startKey,
     endKey: peer.endKey,
-    stores,
+    ...voters,
     pending: peer.pending,
-    learners: peer.learners ?? [],
-    joint: peer.joint ?? null,
     ...(departed.length > 0 && { departed }),
     leader: leaderId,
+    ...(leaderId === null && isElecting({ ...voters, departed }, reported, known) && { isElecting: true }),
+    ...(peer.hasJustSplit === true && { hasJustSplit: true }),
+    ...(unheard.length > 0 && { unheard }),
     ...(unreachable !== undefined && { leaderAnswers: false }),
     ...(stalled.length > 0 && { stalled }),
     ...(returning.length > 0 && { returning }),

@@ -1,5 +1,5 @@
 /** Names the state of a cluster, and of each store. `cluster status` and the status page both show these names. */
-import { type ClusterStatus, type RegionStatus, servesAllKeys, type StoreStatus } from './cluster-status';
+import { type ClusterStatus, isAvailable, type RegionStatus, type StoreStatus } from './cluster-status';
 import { hasMajority } from './machine-warnings';
 
 export type StoreCondition =
@@ -19,7 +19,7 @@ export interface ClusterHealth {
    * - `stopped`: the cluster was told to stop.
    * - `all stores down`: no store runs or starts.
    * - `starting`: some keys are not served, but the stores that have just started will complete every majority.
-   * - `unavailable`: some keys have no leader, or their leader has no majority.
+   * - `unavailable`: some keys have no majority, or have had no leader for longer than an election takes.
    * - `degraded`: a store is down, silent or unreachable, or there is no scheduler.
    * - `stalled`, `starting`, `catching up`: a store is.
    * - `healthy`.
@@ -60,7 +60,8 @@ function conditionOf(store: StoreStatus, { regions, schedulerStalled = [] }: Clu
   return regions.some((region) => isCatchingUp(id, region)) ? 'catching up' : 'up';
 }
 
-function isCatchingUp(id: number, { leader, pending, returning = [], lag }: RegionStatus): boolean {
+function isCatchingUp(id: number, { leader, pending, returning = [], unheard = [], lag }: RegionStatus): boolean {
+  if (unheard.includes(id)) return false;
   const isFarBehind = lag.some(({ storeId, entries }) => storeId === id && entries >= FAR_BEHIND_ENTRIES);
   return leader !== null && (pending.includes(id) || returning.includes(id) || isFarBehind);
 }
@@ -77,14 +78,26 @@ function verdictOf(status: ClusterStatus, conditions: ClusterHealth['stores']): 
     const acknowledging = running.filter((id) => region.stalled?.includes(id) !== true);
     return hasMajority(region, acknowledging);
   };
-  if (!servesAllKeys(regions) || !regions.every(canCommit))
+  if (!isAvailable(regions) || !regions.every(canCommit))
     return isAboutToServe(status, running) ? 'starting' : 'unavailable';
+  if (hasFirstElections(status) && isAboutToServe(status, running)) return 'starting';
 
   if (has('down', 'does not answer', 'unreachable')) return 'degraded';
   if (has('stalled')) return 'stalled';
   if (has('starting')) return 'starting';
-  if (status.scheduler === null && status.schedulerVoters !== undefined) return 'degraded';
+  if (lacksScheduler(status)) return 'degraded';
   return has('catching up') ? 'catching up' : 'healthy';
+}
+
+/** A solution without lab3 has no scheduler, and needs none. */
+export function lacksScheduler({ scheduler, schedulerVoters }: ClusterStatus): boolean {
+  return scheduler === null && schedulerVoters !== undefined;
+}
+
+/** Whether the elections look like those of a start. At a split, the other regions and the scheduler keep working. */
+function hasFirstElections(status: ClusterStatus): boolean {
+  const electing = status.regions.filter(({ leader }) => leader === null).length;
+  return electing === status.regions.length || (electing > 0 && lacksScheduler(status));
 }
 
 /** Whether the majorities are there only with the stores that start, or have just returned. */

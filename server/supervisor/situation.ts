@@ -1,7 +1,7 @@
 /** Reads the facts that `diagnose` needs from the status of a cluster. */
 import type { ClusterFile } from '#server/directory/cluster-record';
 
-import type { ClusterStatus, RegionStatus, StoreStatus } from './cluster-status';
+import { type ClusterStatus, coversAllKeys, type StoreStatus } from './cluster-status';
 import type { Situation, StoreFacts } from './diagnosis';
 import { isRunning, type Voters } from './machine-warnings';
 
@@ -56,15 +56,4 @@ function conditionOf(store: StoreStatus): StoreFacts['condition'] {
 
 function votersOn(stores: readonly number[]): Voters {
   return { stores, learners: [], joint: null };
-}
-
-/** @param regions in the order of their start keys. They can overlap, because a store may not know of a split yet */
-function coversAllKeys(regions: readonly RegionStatus[]): boolean {
-  let end = '';
-  for (const { startKey, endKey } of regions) {
-    if (startKey > end) return false;
-    if (endKey === '') return true;
-    if (endKey > end) end = endKey;
-  }
-  return false;
 }

@@ -1,6 +1,8 @@
 /** What the stores that answer can tell about other stores: which of them run, lead, or make no progress. */
 import type { PeerInspection, StoreInspection } from '#server/store-process/store-inspection';
 
+import { hasMajority, type Voters } from './machine-warnings';
+
 /** The fields of `KnownStore` that say whether a store has answered, and what. */
 interface AskedStore {
   readonly id: number;
@@ -41,6 +43,24 @@ export function returningFollowers({ store, peer }: ReportedPeer, known: readonl
     peer.stalled?.includes(id) === true || !peer.lag.some(({ storeId }) => storeId === id);
   const returned = known.filter((other) => other !== store && hasJustReturned(other)).map(({ id }) => id);
   return returned.filter((id) => peer.stores.includes(id) && isUnheard(id));
+}
+
+/** See `RegionStatus.unheard`. A learner is left out, because it is known to be catching up. */
+export function unheardFollowers({ store, peer }: ReportedPeer): number[] {
+  if (peer.isJustElected !== true) return [];
+  const heard = [store.id, ...peer.lag.map(({ storeId }) => storeId)];
+  return peer.stores.filter((id) => !heard.includes(id) && peer.learners?.includes(id) !== true);
+}
+
+/**
+ * Whether a region without a leader is in an ordinary election: a majority of its stores answers, and has not waited
+ * for a leader for long. After a split, some of these stores have no peer of the new region yet.
+ */
+export function isElecting(voters: Voters, reported: readonly ReportedPeer[], known: readonly AskedStore[]): boolean {
+  const answers = reported.filter(({ store }) => isAnswering(store));
+  const overdue = answers.filter(({ peer }) => peer.hadLeaderRecently !== true).map(({ store }) => store.id);
+  const others = known.filter((store) => isAnswering(store) && !overdue.includes(store.id)).map(({ id }) => id);
+  return overdue.length < answers.length && hasMajority(voters, others);
 }
 
 /**
