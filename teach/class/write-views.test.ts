@@ -1,13 +1,14 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
+import { deadLinks, linksIn } from '#harness/testing/dead-links';
 
 import { sampleClass } from './testing/sample-class';
 import { writeViews } from './write-views';
 
-test('each link of the pages of a class leads to a file', () => {
+test('each link of the pages of a class leads somewhere', () => {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-views-'));
   const code = readFileSync(join(__dirname, 'similarity', 'testing', 'solutions', 'flat', 'lab1', 'raw-api.ts'));
   for (const { folder: own } of sampleClass.submissions) {
@@ -21,13 +22,8 @@ test('each link of the pages of a class leads to a file', () => {
 
   const pages = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.html'));
   expect(pages).toHaveLength(2 + sampleClass.submissions.length + 1);
-  const links = pages.flatMap((page) =>
-    [...readFileSync(join(folder, page), 'utf8').matchAll(/ href="(?!data:)([^"#]+)/g)].map(([, link]) =>
-      join(folder, dirname(page), link!),
-    ),
-  );
-  expect(links.length).toBeGreaterThan(10);
-  expect(links.filter((link) => !existsSync(link))).toEqual([]);
+  expect(linksIn(folder).length).toBeGreaterThan(10);
+  expect(deadLinks(folder)).toEqual([]);
   const overview = readFileSync(join(folder, 'index.html'), 'utf8');
   expect(overview).toContain('new submission');
   expect(overview.match(/similar\.html#pair-/g)).toHaveLength(1);

@@ -1,5 +1,6 @@
 /** Why a score is doubtful. A penalty that follows from the course file is not, unless it leaves 0. */
 import { quantity } from '#kit/quantity';
+import { aboutLoadError, isLoadError } from '#teach/class/failure-words';
 import { type NamedRow, mayReplace } from '#teach/class/mailed-work';
 import type { FindArrival } from '#teach/class/regrade/repository-log';
 import type { SubmissionOrigin, SubmissionResult } from '#teach/class/results';
@@ -85,10 +86,12 @@ export function aboutLateness(row: SubmissionOrigin, work: TimedWork): string | 
   return aboutDeadline(row, work) ?? aboutPlatform(work);
 }
 
-function aboutZero({ isUntouched, tests }: SubmissionResult): string {
+function aboutZero(row: SubmissionResult): string {
+  const { isUntouched, tests } = row;
   if (isUntouched === true) return 'The graded files are untouched stubs. The work may be in another place.';
   const stopsAtStubs = tests.length > 0 && tests.every(({ failure }) => failure?.rule === 'not implemented');
-  return `The hand-in has work, but earns no points.${stopsAtStubs ? ` ${AT_STUBS}` : ''}`;
+  const cause = stopsAtStubs ? AT_STUBS : aboutLoadError(row);
+  return `The hand-in has work, but earns no points.${cause === undefined ? '' : ` ${cause}`}`;
 }
 
 /** A forgotten extension or a mistyped deadline would cost the whole score. */
@@ -116,7 +119,7 @@ function aboutBrokenPart({ repository, tests }: SubmissionResult): string | unde
   const [part, change] =
     Object.entries(repository?.lastChanges ?? {}).find(([name, { hasEarlierWork }]) => {
       const own = tests.filter(({ id }) => id.startsWith(`${name}/`));
-      const isBroken = own.some(({ failure }) => failure?.rule === 'does not load');
+      const isBroken = own.some(({ failure }) => failure !== undefined && isLoadError(failure));
       return hasEarlierWork === true && (isBroken || own.every(({ verdict }) => verdict === 'crash'));
     }) ?? [];
   return (

@@ -67,6 +67,18 @@ const FIND_CHOICES_UNDER_POINTER = `[...document.querySelectorAll('.story-figure
       .map(() => figure.parentElement.id + ', step ' + (step + 2));
   }))`;
 
+/** Runs in the page. It returns the name of each figure in which Back or the main button moves between steps. */
+const FIND_MOVING_BUTTONS = `[...document.querySelectorAll('.story-figure')].flatMap((figure) => {
+  const places = [...figure.querySelectorAll('.story-dots i')].map(() => {
+    const { y } = figure.getBoundingClientRect();
+    const buttons = [...figure.querySelectorAll('.story-controls button')].filter((each) => each.checkVisibility());
+    const boxes = buttons.map((button) => button.getBoundingClientRect());
+    (figure.querySelector('[data-choice]') ?? figure.querySelector('.story-main')).click();
+    return boxes.map((box) => [box.left, box.right, box.top - y].map(Math.round)).join();
+  });
+  return new Set(places).size === 1 ? [] : [figure.parentElement.id + ': ' + [...new Set(places)].join(' or ')];
+})`;
+
 describeInBrowser('the figures', () => {
   const complaints: string[] = [];
   let home: string;
@@ -108,6 +120,11 @@ describeInBrowser('the figures', () => {
 
   test('on a phone, the messages and the buttons of every step are visible together', async () => {
     expect(await (await open('all.html')).evaluate(FIND_HIDDEN_BUTTONS)).toEqual([]);
+  });
+
+  test.each([360, 390, 1280])('in a window of %i pixels, the buttons stay in place between steps', async (width) => {
+    const page = await open('all.html', { viewport: { width, height: 664 } });
+    expect(await page.evaluate(FIND_MOVING_BUTTONS)).toEqual([]);
   });
 
   test.each([390, 800, 1280])('in a window of %i pixels, no choice appears where Next was', async (width) => {

@@ -14,7 +14,7 @@ import type { Markdown } from '#teach/markdown/markdown-types';
 import type { Document } from './document';
 import { LANGUAGES } from './markdown';
 import type { Library } from './read-documents';
-import { PLAYGROUND_PAGE, linkTo } from './sidebar';
+import { PLAYGROUND_MANUAL, PLAYGROUND_PAGE, linkTo } from './sidebar';
 
 /** The function that renders each page, by the page's path in the site. */
 export function pageRenderers(
@@ -43,10 +43,12 @@ export function pageRenderers(
     const body = `<h1><code>${escapeMarkup(file)}</code></h1>\n${code}`;
     return pageTemplate({ page: sourcePath(file), title: file, body, headings: [], sidebar, wide: true });
   };
-  return new Map([
+  const pages = new Map([
     ...published.map((document, i) => [outputPath(document.file), () => renderDocument(document, i)] as const),
     ...sources.map((file) => [sourcePath(file), () => renderSource(file)] as const),
   ]);
+  if (pages.has(PLAYGROUND_PAGE)) pages.set(PLAYGROUND_MANUAL, pages.get(PLAYGROUND_PAGE)!);
+  return pages;
 }
 
 /** The page of a part links to the playground, where its tasks begin. */

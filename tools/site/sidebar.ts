@@ -7,6 +7,9 @@ import type { Document } from './document';
 /** The page of `docs/playground.md`. A site with a playground has the playground at this path instead. */
 export const PLAYGROUND_PAGE = 'playground.html';
 
+/** The same page at a path that the playground does not take, so that the search can lead to its sections. */
+export const PLAYGROUND_MANUAL = 'playground-manual.html';
+
 /** The links to all pages. */
 export function sidebarOf(
   published: readonly Document[],

@@ -80,6 +80,17 @@ describeInBrowser('the site', () => {
     }
   });
 
+  test('on a phone, the comments of code examples are in sight without scrolling sideways', async () => {
+    for (const path of ['lab1.html', 'lab2b.html', 'tour.html', 'course-file.html']) {
+      await open(path);
+      const edges = await page.evaluate<number[]>(
+        `[...document.querySelectorAll('.code-comment')].map((comment) => comment.getBoundingClientRect().right)`,
+      );
+      expect(edges.length).toBeGreaterThan(0);
+      expect(Math.max(...edges)).toBeLessThan(PHONE.width);
+    }
+  });
+
   test('a link to the heading of a closed block opens it, and a link to rules or hints opens nothing', async () => {
     const openBlocks = (): Promise<number> => page.locator('details.hint[open]').count();
     await open('lab2ab.html#pipelining');

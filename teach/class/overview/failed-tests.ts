@@ -1,14 +1,17 @@
 import { reasonOf } from '#grader/run/explain/reasons';
 import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import { quantity } from '#kit/quantity';
+import { firstLine, isLoadError } from '#teach/class/failure-words';
 import type { ClassResults, ClassTest, SubmissionFailure, SubmissionResult } from '#teach/class/results';
 
-import { idOfTest, linkTo, nameMarkup } from './frame';
-import { isLoadError, loadErrorsMarkup } from './load-errors';
+import { idOfTest, linkTo, linkToFailure, nameMarkup } from './frame';
+import { loadErrorsMarkup } from './load-errors';
 import { hasResult } from './student-table';
 
 interface Failed {
   readonly submission: SubmissionResult;
+  /** The id of the test. */
+  readonly id: string;
   readonly failure: SubmissionFailure;
 }
 
@@ -30,13 +33,9 @@ const STUDENTS_SHOWN = 4;
  * The section about failed tests, most often failed first, with the students grouped by the reason of the failure. Each
  * student's name links to the failure report.
  */
-export function failedTests({ tests, submissions }: ClassResults): string {
-  const results = resultsByTest(submissions);
-  const all = tests
-    .map((test) => ({ test, ...(results.get(test.id) ?? { failed: [], count: 0 }) }))
-    .filter(({ failed }) => failed.some(hasOwnReason))
-    .sort((one, other) => other.failed.length - one.failed.length);
-  const unfinished = unfinishedWork(submissions) + unloadedCode(submissions);
+export function failedTests(results: ClassResults): string {
+  const all = testsWithSections(results);
+  const unfinished = unfinishedWork(results.submissions) + unloadedCode(results.submissions);
   if (all.length === 0) return unfinished || '<p>Every graded submission passes all tests.</p>';
   const items = all.map(testItem);
   const more = items.slice(TESTS_SHOWN);
@@ -44,6 +43,19 @@ export function failedTests({ tests, submissions }: ClassResults): string {
     `<details class="more"><summary>${quantity(more.length, 'more test')}</summary>\n` +
     `${more.join('\n')}\n</details>`;
   return `${unfinished}${items.slice(0, TESTS_SHOWN).join('\n')}${more.length === 0 ? '' : `\n${folded}`}`;
+}
+
+/** The tests that `failedTests` lists, in its order. */
+export function testsWithSections({ tests, submissions }: ClassResults): FailedTest[] {
+  const results = resultsByTest(submissions);
+  return tests
+    .map((test) => ({ test, ...(results.get(test.id) ?? { failed: [], count: 0 }) }))
+    .filter(({ failed }) => failed.some(hasOwnReason))
+    .sort((one, other) => other.failed.length - one.failed.length);
+}
+
+function failuresOf(submission: SubmissionResult): Failed[] {
+  return submission.tests.flatMap(({ id, failure }) => (failure === undefined ? [] : { submission, id, failure }));
 }
 
 /**
@@ -54,9 +66,9 @@ export function commonMistakes({ submissions }: ClassResults): string | undefine
   const failed = submissions
     .filter(({ state }) => state === 'graded')
     .flatMap((submission) => {
-      const failures = submission.tests.flatMap(({ failure }) => (failure?.clause === undefined ? [] : failure));
-      const firsts = failures.filter((each, i) => failures.findIndex(({ clause }) => clause === each.clause) === i);
-      return firsts.map((failure) => ({ submission, failure }));
+      const failures = failuresOf(submission);
+      const clauses = failures.map(({ failure }) => failure.clause);
+      return failures.filter(({ failure: { clause } }, i) => clause !== undefined && clauses.indexOf(clause) === i);
     });
   const items = groupsOf(failed).map(reasonItem);
   if (items.length === 0) return undefined;
@@ -88,10 +100,9 @@ function unloadedCode(submissions: readonly SubmissionResult[]): string {
 
 /** Names each student who has handed in a stub once. Empty if there is none. */
 function unfinishedWork(submissions: readonly SubmissionResult[]): string {
-  const students = submissions.flatMap((submission) => {
-    const failure = submission.tests.find(({ failure }) => failure !== undefined && isOfStub(failure))?.failure;
-    return failure === undefined ? [] : [{ submission, failure }];
-  });
+  const students = submissions.flatMap(
+    (submission) => failuresOf(submission).find(({ failure }) => isOfStub(failure)) ?? [],
+  );
   if (students.length === 0) return '';
   return `<article><h3>Unfinished work</h3>
 <ul><li><p class="reason"><strong>not implemented</strong> Tests that only stubs fail are not listed below.</p>
@@ -106,7 +117,7 @@ function resultsByTest(submissions: readonly SubmissionResult[]): ReadonlyMap<st
       const result = results.get(id) ?? { failed: [], count: 0 };
       results.set(id, result);
       result.count++;
-      if (failure !== undefined) result.failed.push({ submission, failure });
+      if (failure !== undefined) result.failed.push({ submission, id, failure });
     }
   }
   return results;
@@ -166,14 +177,6 @@ function studentList(group: readonly Failed[]): string {
   return `<p class="who">${quantity(group.length, 'student')}: ${shown}</p>${more.length === 0 ? '' : others}`;
 }
 
-function studentLink({ submission, failure }: Failed): string {
-  return linkTo(failure.report ?? `${submission.folder}/index.html`, nameMarkup(submission.name));
-}
-
-const CHARACTERS_MAX = 240;
-
-function firstLine(message: string): string {
-  // A line that ends with a colon says nothing without the next one.
-  const [line = ''] = message.replace(/:\n\s*/g, ': ').split('\n', 1);
-  return line.length > CHARACTERS_MAX ? `${line.slice(0, CHARACTERS_MAX)}…` : line;
+function studentLink({ submission, id, failure }: Failed): string {
+  return linkToFailure(submission, { id, failure }, nameMarkup(submission.name));
 }

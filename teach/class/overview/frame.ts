@@ -1,5 +1,6 @@
 import { type StandalonePage, standalonePage } from '#harness/report/html/standalone-page';
 import { escapeMarkup as text } from '#harness/report/story/html/escape';
+import type { SubmissionResult, SubmissionTest } from '#teach/class/results';
 
 import { STYLE } from './style';
 
@@ -19,6 +20,16 @@ export function nameMarkup(name: string): string {
 /** A link to a file in the output folder. The path is always treated as relative, whatever it begins with. */
 export function linkTo(path: string, content: string, attributes = ''): string {
   return `<a href="./${text(encodeURI(path))}"${attributes}>${content}</a>`;
+}
+
+/** A link to the report of a failure. A stub or a load error has none, so it leads to the test on the student's page. */
+export function linkToFailure(
+  { folder }: SubmissionResult,
+  { id, failure }: Pick<SubmissionTest, 'id' | 'failure'>,
+  content: string,
+  attributes = '',
+): string {
+  return linkTo(failure?.report ?? `${folder}/index.html#${idOfTest(id)}`, content, attributes);
 }
 
 /** The id of an element that is about a test: `lab1/crash` is `test-lab1-crash`. */

@@ -1,10 +1,7 @@
 /** Code that does not load fails many tests with one error, so the pages show that error once. */
 import { escapeMarkup as text } from '#harness/report/story/html/escape';
-import type { SubmissionFailure, SubmissionResult } from '#teach/class/results';
-
-export function isLoadError({ rule }: SubmissionFailure): boolean {
-  return rule === 'does not load';
-}
+import { isLoadError } from '#teach/class/failure-words';
+import type { SubmissionResult } from '#teach/class/results';
 
 /** The whole message of each different error. Empty if the code loads. */
 export function loadErrorsMarkup({ tests }: SubmissionResult): string {

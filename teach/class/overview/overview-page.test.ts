@@ -106,6 +106,14 @@ test('a student who has handed in the stubs is named once, and counts as in the 
   expect(failedTests({ ...sampleClass, submissions: [ada!, stubs] })).not.toContain('passes all tests');
 });
 
+test('a load error needs attention even if other tests earn points', () => {
+  const ben = sampleClass.submissions[1]!;
+  const error = { rule: 'does not load', message: 'lab1/a.ts:3: <b> expected\nmore', report: null };
+  const tests = ben.tests.map((each) => (each.failure ? { ...each, failure: { ...each.failure, ...error } } : each));
+  const text = visible(overviewPage({ results: { ...sampleClass, submissions: [{ ...ben, tests }] } }, ''));
+  expect(text).toMatch(/attention A part does not load \(1\) .*: lab1\/a\.ts:3: &lt;b&gt; expected \S+ Students Find/);
+});
+
 test('the table has points by part and test, and no points without a verdict', () => {
   const rowOf = (key: string): string =>
     visible(new RegExp(`<tr><th scope="row"><a href="./submissions/${key}/.*</tr>`).exec(page)![0]);

@@ -2,6 +2,7 @@ import { gradeOptionWords } from '#grader/run/plan/grade-options';
 import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import { quantity } from '#kit/quantity';
 import type { SubmissionChange } from '#teach/class/changes';
+import { aboutLoadError } from '#teach/class/failure-words';
 import { fromStored } from '#teach/class/jobs/class-options';
 import { type Problem, problemGroups } from '#teach/class/problems';
 import type { ClassResults, SubmissionOrigin } from '#teach/class/results';
@@ -9,7 +10,7 @@ import type { SimilarPair, SkippedFile } from '#teach/class/similarity/find-simi
 
 import { accountTable } from './account-table';
 import { changesSection } from './changes-section';
-import { commonMistakes, failedTests } from './failed-tests';
+import { commonMistakes, failedTests, testsWithSections } from './failed-tests';
 import { figuresSection } from './figures-section';
 import { frame, linkTo, nameMarkup } from './frame';
 import { similarSection, skippedList } from './similar-section';
@@ -36,9 +37,10 @@ export function overviewPage(
   { results, changes, lastChanges, similar, skipped = [] }: ClassOverview,
   script: string,
 ): string {
+  const withSection = new Set(testsWithSections(results).map(({ test }) => test.id));
   const sections = [
     ['attention', 'Needs your attention', attentionSection(results)],
-    ['students', 'Students', studentTable(results)],
+    ['students', 'Students', studentTable(results, withSection)],
     ['unsafe', 'Unsafe solutions', unsafeSection(results)],
     ['mistakes', 'What to teach again', commonMistakes(results)],
     ['tests', 'Tests that students fail', failedTests(results)],
@@ -93,13 +95,23 @@ function median(values: readonly number[]): number {
 
 /** The section about everything that the instructor must act on. It comes first. */
 function attentionSection({ submissions, account, courseProblems }: ClassResults): string | undefined {
-  const lists = problemGroups(submissions, account, courseProblems).map(
+  const groups = [...problemGroups(submissions, account, courseProblems), ...partlyLoadedGroup(submissions)];
+  const lists = groups.map(
     ({ title, problems }) => `<h3>${text(title)} (${problems.length})</h3>
 <ul class="reasons">
 ${problems.map(problemItem).join('\n')}
 </ul>`,
   );
   return lists.length === 0 ? undefined : lists.join('\n');
+}
+
+/** A load error in one part leaves the points of the others. That score is not withheld, but the cause may be a slip. */
+function partlyLoadedGroup(submissions: ClassResults['submissions']): { title: string; problems: Problem[] }[] {
+  const problems = submissions.flatMap((row) => {
+    const reason = row.earned > 0 ? aboutLoadError(row) : undefined;
+    return reason === undefined ? [] : { subject: row.name, reason, row };
+  });
+  return problems.length === 0 ? [] : [{ title: 'A part does not load', problems }];
 }
 
 function problemItem({ subject, reason, row }: Problem): string {

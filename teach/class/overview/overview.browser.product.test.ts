@@ -74,7 +74,7 @@ describeInBrowser('the page of a class', () => {
     const focused = (): Promise<string> => page.evaluate<string>('document.activeElement.getAttribute("href")');
     expect(await focused()).toMatch(/^\.\/submissions\/student-\d+\/index\.html$/);
     await page.keyboard.press('ArrowRight');
-    expect(await focused()).toMatch(/^\.\/submissions\/student-\d+\/reports\/lab1-.*\.html$/);
+    expect(await focused()).toMatch(/^\.\/submissions\/student-\d+\/index\.html#test-lab1-put-then-get$/);
   });
 
   it('does not scroll sideways on a phone, and text of students stays text', async () => {

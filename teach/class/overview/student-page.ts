@@ -5,11 +5,12 @@ import { NO_REPLAY } from '#harness/report/report-data';
 import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import { withDocsCommands } from '#harness/report/what-to-read';
 import { latenessWords, nameWithId, originFacts } from '#teach/class/describe';
+import { isLoadError } from '#teach/class/failure-words';
 import type { ClassOptions, ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
 
 import { accountTable } from './account-table';
-import { frame, linkTo, nameMarkup } from './frame';
-import { isLoadError, loadErrorsMarkup } from './load-errors';
+import { frame, idOfTest, linkTo, nameMarkup } from './frame';
+import { loadErrorsMarkup } from './load-errors';
 
 /**
  * The page of one submission: `index.html` in its folder. It names no other student, so an instructor can send the
@@ -79,11 +80,11 @@ function testRow(
   options: ClassOptions,
 ): string {
   const { earned, failure, withheldBy } = result;
-  let about = ' Not run: see the error above.';
+  let about = ' Not run, because the code does not load: see the error above.';
   if (failure === undefined) about = passMarkup(result);
   else if (!isLoadError(failure)) about = failureMarkup(failure, folder, options);
   return (
-    '<tr><td ' +
+    `<tr id="${text(idOfTest(id))}"><td ` +
     `class="points${(failure ?? withheldBy) === undefined ? ' all' : ''}">${earned}/${points}</td>` +
     `<td><strong>${text(name)}</strong> ` +
     `<code>${text(id)}</code>${about}</td></tr>`

@@ -3,7 +3,7 @@ import { escapeMarkup as text } from '#harness/report/story/html/escape';
 import { latenessWords } from '#teach/class/describe';
 import type { ClassResults, ClassTest, SubmissionResult, SubmissionTest } from '#teach/class/results';
 
-import { idOfTest, linkTo, nameMarkup } from './frame';
+import { idOfTest, linkTo, linkToFailure, nameMarkup } from './frame';
 
 /**
  * If there are more tests than this, the table initially shows only the points per part. One column per test would be
@@ -14,8 +14,10 @@ const TESTS_SHOWN = 60;
 /**
  * The table of results: one row per student, one column per part, and a narrow column per test. Each failure links to
  * its report.
+ *
+ * @param withSection the ids of the tests that have a section on the page
  */
-export function studentTable(results: ClassResults): string {
+export function studentTable(results: ClassResults, withSection: ReadonlySet<string>): string {
   const columns = results.options.parts.map((part) => ({
     part,
     tests: results.tests.filter((test) => test.part === part),
@@ -26,14 +28,14 @@ export function studentTable(results: ClassResults): string {
 <input type="search" id="filter" autocomplete="off"></label>
   <label><input type="checkbox" id="show-tests"${results.tests.length > TESTS_SHOWN ? '' : ' checked'}> \
 show tests</label> <span id="found" role="status"></span></p>
-<p class="legend"><span class="pass">✓</span> pass <span class="fail">✗</span> fail: opens the report \
-<span class="none">–</span> no result</p>
+<p class="legend"><span class="pass">✓</span> pass <span class="fail">✗</span> fail: opens the report, or the message \
+if there is none <span class="none">–</span> no result. An underlined test opens the reasons why students fail it.</p>
 <div class="scroll" role="region" aria-label="Points by student and test" tabindex="0"><table id="student-table">
 <colgroup><col class="name"><col class="points">${hasScores ? '<col class="types">' : ''}<col class="types">\
 ${used.map(({ tests }) => `<col class="part">${'<col class="test">'.repeat(tests.length)}`).join('')}</colgroup>
 <thead><tr>${sorted('Student', 'ascending')}${sorted('Points')}${hasScores ? sorted('Score') : ''}\
 ${sorted('Type errors')}\
-${used.map(headerOfPart).join('')}</tr></thead>
+${used.map((part) => headerOfPart(part, withSection)).join('')}</tr></thead>
 <tbody>
 ${results.submissions.map((submission) => row(submission, results, used)).join('\n')}
 </tbody>
@@ -50,12 +52,12 @@ function sorted(label: string, order = 'none'): string {
   return `<th scope="col" class="sort" aria-sort="${order}">${text(label)}</th>`;
 }
 
-function headerOfPart({ part, tests }: PartColumns): string {
-  const names = tests.map(
-    ({ id, name, points }) =>
-      `<th scope="col" class="test"><a href="#${text(idOfTest(id))}" ` +
-      `title="${text(`${name} (${points} points)`)}">${text(id.slice(id.indexOf('/') + 1))}</a></th>`,
-  );
+function headerOfPart({ part, tests }: PartColumns, withSection: ReadonlySet<string>): string {
+  const names = tests.map(({ id, name, points }) => {
+    const label = text(id.slice(id.indexOf('/') + 1));
+    const content = withSection.has(id) ? `<a href="#${text(idOfTest(id))}">${label}</a>` : `<span>${label}</span>`;
+    return `<th scope="col" class="test" title="${text(`${name} (${points} points)`)}">${content}</th>`;
+  });
   return `${sorted(part)}${names.join('')}`;
 }
 
@@ -68,7 +70,8 @@ function row(
   const isKnown = submission.state === 'graded';
   const cells = columns.map(({ tests }) => {
     const points = tests.reduce((sum, { id }) => sum + (byId.get(id)?.earned ?? 0), 0);
-    return `<td class="part">${isKnown ? points : ''}</td>${tests.map(({ id }) => testCell(byId.get(id))).join('')}`;
+    const marks = tests.map(({ id }) => testCell(submission, byId.get(id)));
+    return `<td class="part">${isKnown ? points : ''}</td>${marks.join('')}`;
   });
   const name = linkTo(
     `${submission.folder}/index.html`,
@@ -96,13 +99,10 @@ export function hasResult(test: SubmissionTest | undefined): test is SubmissionT
   return test !== undefined && test.verdict !== 'unknown';
 }
 
-function testCell(test: SubmissionTest | undefined): string {
+function testCell(submission: SubmissionResult, test: SubmissionTest | undefined): string {
   if (!hasResult(test)) return '<td class="none">–</td>';
   const { failure, withheldBy } = test;
   if (withheldBy !== undefined) return `<td class="none" title="${text(whyWithheld(withheldBy))}">✓</td>`;
   if (failure === undefined) return '<td class="pass">✓</td>';
-  const about = ` title="${text(failure.rule)}"`;
-  return failure.report === null
-    ? `<td class="fail"${about}>✗</td>`
-    : `<td class="fail">${linkTo(failure.report, '✗', about)}</td>`;
+  return `<td class="fail">${linkToFailure(submission, test, '✗', ` title="${text(failure.rule)}"`)}</td>`;
 }

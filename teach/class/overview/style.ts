@@ -69,8 +69,8 @@ col.test { width: 19px; }
 #student-table .part { border-left: 1px solid var(--line); }
 #student-table td.pass, #student-table td.fail, #student-table td.none { padding: 0; text-align: center; }
 #student-table thead .test { padding: 0 0 5px; text-align: center; }
-.test a { display: inline-block; max-height: 168px; overflow: hidden; color: var(--soft); font-size: 12px;
-  line-height: 19px; text-decoration: none; text-overflow: ellipsis;
+.test > * { display: inline-block; max-height: 168px; overflow: hidden; color: var(--soft); font-size: 12px;
+  line-height: 19px; text-overflow: ellipsis;
   white-space: nowrap; writing-mode: vertical-rl; transform: rotate(180deg); }
 .test a:hover { color: var(--blue); }
 .pass { color: var(--green); }
@@ -99,6 +99,7 @@ summary { color: var(--soft); }
 figcaption { color: var(--soft); font-size: 13px; overflow-wrap: anywhere; }
 pre { margin: 2px 0 0; padding: 8px 10px; overflow: auto; border: 1px solid var(--line); border-radius: 6px;
   background: var(--card); }
+.results tr:target { background: var(--blue-soft); }
 .results td { vertical-align: top; }
 .results ul { margin: 6px 0; padding-left: 20px; }
 .results .reason { color: var(--red); }

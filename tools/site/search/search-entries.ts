@@ -3,6 +3,7 @@ import { LESSON_WEIGHT } from '#cli/docs/lab-pages';
 import { outputPath } from '#cli/docs/output-path';
 import { PARTS, lessonFiles, pageFile } from '#kit/parts';
 import { type Document, visibleText } from '#tools/site/document';
+import { PLAYGROUND_MANUAL, PLAYGROUND_PAGE } from '#tools/site/sidebar';
 import type { Token } from '#teach/markdown/markdown-types';
 
 import { tableOf } from '../containers';
@@ -43,12 +44,14 @@ interface Section extends Omit<SearchEntry, 'id' | 'terms'> {
 function sectionsOf({ file, title, headings, tokens }: Document): Section[] {
   const bodies = openBodies(tokens);
   const parts = PARTS.filter((part) => lessonFiles([part]).includes(file));
+  const page = outputPath(file);
+  const pageOfSections = page === PLAYGROUND_PAGE ? PLAYGROUND_MANUAL : page;
   return headings.map(({ text, anchor, level }, i) => {
     const body = bodies[i]!;
     const above = headings.slice(0, i + 1).map((heading) => heading.anchor);
     const texts = body.map(searchableText);
     return {
-      address: level === 1 ? outputPath(file) : `${outputPath(file)}#${anchor}`,
+      address: level === 1 ? page : `${pageOfSections}#${anchor}`,
       page: title,
       section: text,
       // All editions for students share one index, so it has only the passages that need no reference.

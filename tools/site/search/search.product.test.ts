@@ -49,6 +49,11 @@ test.each([
   expect(search(word)[0]!.split(':')[0]).toBe(page);
 });
 
+test('"playground limits" finds the limits, on a page that the editor does not replace', () => {
+  expect(search('playground limits')[0]).toBe('playground-manual.html: Limits');
+  expect(search('playground')[0]).toBe('playground.html: Playground');
+});
+
 test('the id of each test finds its task first, and so does its name on the page of its part', () => {
   expect(search('lab1/scan-bounds')[0]).toBe('lab1.html: Task 3: scans');
   expect(TESTS.filter(({ id, task }) => search(id)[0] !== task)).toEqual([]);

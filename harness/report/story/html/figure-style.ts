@@ -107,7 +107,7 @@ ${variable('to', upTo(BANDS_MAX + 1))}
 .story-side details > :not(summary) { margin-top: 10px; }
 /* The buttons are above the text. Below it they would move, and a choice could appear where the reader is clicking. */
 .story-controls { display: flex; order: -1; align-items: center; gap: 10px; }
-.story-dots { display: flex; flex: 1; justify-content: center; gap: 5px; }
+.story-dots { display: flex; flex: 1; flex-wrap: wrap; justify-content: center; gap: 5px; }
 .story-dots i { width: 8px; height: 8px; border: 1px solid var(--edge); border-radius: 50%; }
 .story-dots .story-seen { border-color: var(--ink); background: var(--ink); }
 .story .story-button { min-height: 44px; padding: 4px 18px; border: 1.5px solid var(--edge);
@@ -115,7 +115,9 @@ ${variable('to', upTo(BANDS_MAX + 1))}
   cursor: pointer; }
 .story .story-button:hover { border-color: var(--blue); }
 .story .story-ask .story-button { flex: 1 1 110px; padding-inline: 8px; border-color: var(--blue); color: var(--blue); }
-.story .story-main { min-width: 132px; border-color: var(--blue); background: var(--blue); color: var(--on); }
+.story .story-back { min-width: 80px; }
+.story .story-main { min-width: 132px; padding-inline: 12px; border-color: var(--blue); background: var(--blue);
+  color: var(--on); }
 .story .story-main.story-cause { border-color: var(--red); background: var(--red); }
 .story .story-button[aria-disabled='true'] { border-color: var(--line); background: none; color: var(--soft);
   font-weight: 400; cursor: default; }
@@ -200,9 +202,11 @@ ${variable('to', upTo(BANDS_MAX + 1))}
   .story-ask p { font-size: 15px; line-height: 20px; }
   .story-ask div { gap: 6px; margin-top: 6px; }
   .story .story-ask .story-button { flex-basis: 90px; padding-inline: 4px; font-size: 14px; line-height: 16px; }
-  .story-controls { padding-block: 6px; background: var(--card); }
-  /* The choices need the room. The sentence takes the place of the buttons, and is higher than they are. */
-  .story-side:has(.story-ask) .story-controls { order: 1; }
+  .story-controls { gap: 4px; padding-block: 2px 4px; background: var(--card); }
+  .story-dots { gap: 3px; }
+  .story .story-button { min-height: 40px; }
+  /* The choices must fit on the screen below the buttons, so the step of a question has smaller text. */
+  .story-text:has(.story-ask) :is(.story-now, .story-ask p) { font-size: 14px; line-height: 18px; }
   .story-auto .story-controls { position: sticky; bottom: 0; }
   .story-auto .story-side:has(.story-controls) { flex-direction: column; align-items: stretch; gap: 8px; }
   .story-auto .story-text { flex: none; min-height: 70px; }
