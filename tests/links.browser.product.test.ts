@@ -15,7 +15,7 @@ import { type Browser, type Page, chromium } from 'playwright-core';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { PROJECT_ROOT } from '#grader/root';
 import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
-import { deadLinks, linksIn } from '#harness/testing/dead-links';
+import { deadLinks, linksIn } from '#teach/testing/dead-links';
 import { PARTS } from '#kit/parts';
 import { writeFiles } from '#server/system/files';
 import { FREE_PLAY_PAGE } from '#tools/site/figures';

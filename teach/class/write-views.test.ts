@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
-import { deadLinks, linksIn } from '#harness/testing/dead-links';
+import { deadLinks, linksIn } from '#teach/testing/dead-links';
 
 import { sampleClass } from './testing/sample-class';
 import { writeViews } from './write-views';

@@ -81,7 +81,7 @@ describeInBrowser('the site', () => {
   });
 
   test('on a phone, the comments of code examples are in sight without scrolling sideways', async () => {
-    for (const path of ['lab1.html', 'lab2b.html', 'tour.html', 'course-file.html']) {
+    for (const path of ['lab1.html', 'lab2b.html', 'tour.html', 'write-a-lab.html']) {
       await open(path);
       const edges = await page.evaluate<number[]>(
         `[...document.querySelectorAll('.code-comment')].map((comment) => comment.getBoundingClientRect().right)`,

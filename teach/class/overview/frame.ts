@@ -22,7 +22,7 @@ export function linkTo(path: string, content: string, attributes = ''): string {
   return `<a href="./${text(encodeURI(path))}"${attributes}>${content}</a>`;
 }
 
-/** A link to the report of a failure. A stub or a load error has none, so it leads to the test on the student's page. */
+/** A link to the report of a failure, or else to its test on the student's page. A stub, for example, has no report. */
 export function linkToFailure(
   { folder }: SubmissionResult,
   { id, failure }: Pick<SubmissionTest, 'id' | 'failure'>,

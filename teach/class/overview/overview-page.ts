@@ -105,7 +105,7 @@ ${problems.map(problemItem).join('\n')}
   return lists.length === 0 ? undefined : lists.join('\n');
 }
 
-/** A load error in one part leaves the points of the others. That score is not withheld, but the cause may be a slip. */
+/** A load error in one part leaves the points of the others. That score is not withheld, but it deserves a look. */
 function partlyLoadedGroup(submissions: ClassResults['submissions']): { title: string; problems: Problem[] }[] {
   const problems = submissions.flatMap((row) => {
     const reason = row.earned > 0 ? aboutLoadError(row) : undefined;

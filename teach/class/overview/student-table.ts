@@ -28,8 +28,9 @@ export function studentTable(results: ClassResults, withSection: ReadonlySet<str
 <input type="search" id="filter" autocomplete="off"></label>
   <label><input type="checkbox" id="show-tests"${results.tests.length > TESTS_SHOWN ? '' : ' checked'}> \
 show tests</label> <span id="found" role="status"></span></p>
-<p class="legend"><span class="pass">✓</span> pass <span class="fail">✗</span> fail: opens the report, or the message \
-if there is none <span class="none">–</span> no result. An underlined test opens the reasons why students fail it.</p>
+<p class="legend"><span class="pass">✓</span> pass <span class="fail">✗</span> fail: opens the report, \
+or the message if there is none <span class="none">–</span> no result. \
+An underlined test opens the reasons why students fail it.</p>
 <div class="scroll" role="region" aria-label="Points by student and test" tabindex="0"><table id="student-table">
 <colgroup><col class="name"><col class="points">${hasScores ? '<col class="types">' : ''}<col class="types">\
 ${used.map(({ tests }) => `<col class="part">${'<col class="test">'.repeat(tests.length)}`).join('')}</colgroup>

@@ -34,7 +34,8 @@ export function deadLinks(folder: string, { scripted = [], routes = {} }: DeadLi
     if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return false;
     const fragment = decodeURIComponent(url.hash.slice(1));
     if (fragment === '') return true;
-    const ids = anchors.getOrInsertComputed(file, () => new Set(attributesIn(file, 'id')));
+    const ids = anchors.get(file) ?? new Set(attributesIn(file, 'id'));
+    anchors.set(file, ids);
     return ids.has(fragment) || routes[url.href.slice(root.length).split('#')[0]!]?.(fragment) === true;
   };
   const dead = [...linksIn(folder), ...scripted].filter((link) => !leadsSomewhere(link));
