@@ -18,8 +18,8 @@ export interface Misspelling {
 }
 
 /**
- * Suggests a correction if a missing function is called, and the solution declares a similar name. The type check misses
- * a call of given code, because it reads only the solution.
+ * Suggests a correction if a missing function is called, and the solution declares a similar name. The type check
+ * misses a call of given code, because it reads only the solution.
  *
  * @param called the name of the missing function
  * @param folders the folders of the solution

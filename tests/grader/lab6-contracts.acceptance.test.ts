@@ -53,7 +53,7 @@ test.each([
   expect([...blamed]).toEqual([claim.split('`')[1]]);
 });
 
-test('an entry that keeps its old handle marks the line that writes entries, after only the calls of the case', async () => {
+test('an entry with its old handle marks the line that writes it, after only the calls of the case', async () => {
   const { clues, trace } = await checkedRun('lab6a/entry-keeps-old-handle', 'updates');
   expect(clues.map(({ claim }) => claim)).toEqual([
     '`updateRow` left the old handle in an entry that keeps its key',

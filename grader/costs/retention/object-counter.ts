@@ -22,8 +22,8 @@ const NAME = /^#?[A-Za-z_$][\w$]{0,60}$/;
 
 /**
  * Counts the objects that a solution can still reach. The result depends neither on the sizes of objects nor on the
- * garbage collector, and no code of the solution runs. The functions of given code and of tests are not entered, so what
- * lies behind an interface does not count.
+ * garbage collector, and no code of the solution runs. The functions of given code and of tests are not entered, so
+ * what lies behind an interface does not count.
  */
 export class ObjectCounter {
   private readonly ownScripts: ReadonlySet<string | undefined>;
@@ -131,7 +131,7 @@ interface Property {
   readonly get?: unknown;
 }
 
-/** The items of a collection, or the own properties of another object. A getter stands for itself, and is not called. */
+/** The items of a collection, or the own properties of another object. A getter is not called. */
 function visibleReferences(object: object): NamedValues {
   if (ArrayBuffer.isView(object)) return [];
   const references: NamedValues = Reflect.ownKeys(object).map((key) => {

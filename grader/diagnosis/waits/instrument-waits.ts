@@ -52,7 +52,7 @@ function functionAround(node: AnyNode, parents: Parents): FunctionNode | undefin
   return parent === undefined || isFunction(parent) ? parent : functionAround(parent, parents);
 }
 
-/** See `WaitHooks.promiseClass`. `undefined` unless the node is the name `Promise`, and a promise is created with it. */
+/** See `WaitHooks.promiseClass`. `undefined` unless the node is the name `Promise`, and creates a promise. */
 function keepsResolvers(node: AnyNode, parents: Parents): boolean | undefined {
   if (!isName(node, 'Promise')) return undefined;
   const parent = parents.get(node)!;

@@ -66,7 +66,7 @@ export class PendingWaits {
     });
   }
 
-  /** Says that given code has begun to wait. The `await` of the solution whose operand has caused this gets the wait. */
+  /** Says that given code has begun to wait. The solution's `await` whose operand has caused this gets the wait. */
   addGiven(promise: Promise<unknown>, describe: () => string): void {
     const wait = { describe, isPending: true };
     this.lastGiven = { number: ++this.begun, wait };

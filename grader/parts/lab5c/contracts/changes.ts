@@ -61,7 +61,9 @@ const ADOPTS: Clause = {
 };
 export const MEMBERS_FOLLOW: Clause = {
   broken: 'left the wrong ids in `members`',
-  hint: 'The earlier parts send the log to `members`. Which nodes must that be in the new configuration, in which order?',
+  hint:
+    'The earlier parts send the log to `members`. ' +
+    'Which nodes must that be in the new configuration, in which order?',
 };
 const KEEPS_PROGRESS: Clause = {
   broken: 'changed the `Progress` of a node that stays a member',

@@ -41,7 +41,9 @@ const NEXT_CONFIGURATION: Clause = {
 };
 const KEEPS_ARGUMENTS: Clause = {
   broken: 'modified its arguments',
-  hint: 'Which methods of an array change it, and which return a new one? Does `{ ...object }` copy an array inside it?',
+  hint:
+    'Which methods of an array change it, and which return a new one? ' +
+    'Does `{ ...object }` copy an array inside it?',
 };
 
 /** Nothing is promised about other configurations. The function that has produced one has broken its own clause. */

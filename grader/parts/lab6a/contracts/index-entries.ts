@@ -10,7 +10,9 @@ import { expectedEntry, isSameEntry } from './known-entries';
 
 const HAS_LAYOUT: Clause = {
   broken: 'returned a wrong entry',
-  hint: 'Which pieces does the key of this entry have? May another row have the same values? What does the value lead to?',
+  hint:
+    'Which pieces does the key of this entry have? May another row have the same values? ' +
+    'What does the value lead to?',
 };
 
 const KNOWS_UNIQUE: Clause = {

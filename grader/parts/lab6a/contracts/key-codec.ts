@@ -36,7 +36,9 @@ const KEEPS_ORDER: Clause = {
 
 const CONCATENATES: Clause = {
   broken: 'did not return the results of `encodeKeyValue` for its columns, one after the other',
-  hint: 'Which argument gives the order of the columns? Which type does each have, and what stands between two of them?',
+  hint:
+    'Which argument gives the order of the columns? ' +
+    'Which type does each have, and what stands between two of them?',
   detail: 'layout of keys',
 };
 

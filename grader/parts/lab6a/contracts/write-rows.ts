@@ -19,7 +19,9 @@ import { encodedRow } from './row-codec';
 
 const FINDS_CONFLICT: Clause = {
   broken: 'did not return the first other row that is in the way',
-  hint: 'Which keys of the new row can belong to another row? In which order do they count, and which are the row’s own?',
+  hint:
+    'Which keys of the new row can belong to another row? ' +
+    'In which order do they count, and which are the row’s own?',
 };
 
 const WRITES_NOTHING: Clause = {

@@ -54,7 +54,7 @@ export function withCheckedResults<Code extends object>(code: Code): Code {
 
 /**
  * If a value comes back changed, either the encoder or the decoder is wrong. To find out which, a test encodes the
- * changed value too. If that gives the same bytes, the encoder has lost the difference, and no decoder could restore it.
+ * changed value too. If that gives the same bytes, the encoder has lost the difference, and no decoder can restore it.
  *
  * @returns a sentence to append to the failure's message, or an empty text
  */

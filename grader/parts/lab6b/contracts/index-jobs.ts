@@ -87,7 +87,9 @@ const TAKES_ONLY_FROM_DEAD: Clause = {
 
 const CHANGES_ONLY_OWNER: Clause = {
   broken: 'changed more in the schema than the owner of its job',
-  hint: 'The caller runs just this job. Which fields tell it from the others? From which schema do you make the new one?',
+  hint:
+    'The caller runs just this job. Which fields tell it from the others? ' +
+    'From which schema do you make the new one?',
 };
 
 const RETURNS_STORED_JOB: Clause = {

@@ -14,13 +14,17 @@ import { expectedNodes } from '../tests/waiting-for-nodes';
 
 const TAKES_ONE_STEP: Clause = {
   broken: 'did not return the next state',
-  hint: 'One node is in the state that you got, and another is in the one that you return. Can both write the same row?',
+  hint:
+    'One node is in the state that you got, and another is in the one that you return. ' +
+    'Can both write the same row?',
 };
 
 const ENTRY_CLAUSES: Readonly<Record<WrongChange['rule'], Clause>> = {
   'no other entry': {
     broken: 'left an entry in the index that belongs to no row',
-    hint: 'Another node may have written the entry of the old row. Who deletes it? When are two entries really the same?',
+    hint:
+      'Another node may have written the entry of the old row. Who deletes it? ' +
+      'When are two entries really the same?',
   },
   'whole entry': {
     broken: 'returned an entry to delete that differs from the result of `entryOf`',
@@ -56,7 +60,8 @@ export const INDEX_STATES: Contracts<typeof IndexStates> = {
     call.requires(state !== 'public');
     call.given(
       () =>
-        `The index is ${state}${isUnique ? ' and unique' : ''}. The write turns ${show(change.old)} into ${show(change.next)}.`,
+        `The index is ${state}${isUnique ? ' and unique' : ''}. ` +
+        `The write turns ${show(change.old)} into ${show(change.next)}.`,
     );
     call.onReturn(({ deleted, added }) => {
       const { old, next } = entriesOf(call, table, index, change);

@@ -116,7 +116,8 @@ function findSideEffect({ job, before, after }: JobStep): WrongStep | undefined 
   }
   const [old, changed] = [before, after].map((schema) => indexOf(schema, job)?.index);
   if (!old || !changed || printFields({ ...old, state: to }) === printFields(changed)) return undefined;
-  const problem = `Expected that a step changes only the state of the index ${printFields(old)}, found ${printFields(changed)}.`;
+  const problem =
+    `Expected that a step changes only the state of the index ${printFields(old)}, ` + `found ${printFields(changed)}.`;
   return { rule: 'others', problem, values: { index: [{ ...old, state: to }, changed] } };
 }
 

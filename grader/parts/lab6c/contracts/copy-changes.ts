@@ -28,7 +28,9 @@ const MOVES_POSITION: Clause = {
 
 const WRITES_CHANGES: Clause = {
   broken: 'set a position that does not match the keys that the same transaction wrote',
-  hint: 'Which changes lie between the two positions? Does each call of your function write all of them, also the deletes?',
+  hint:
+    'Which changes lie between the two positions? ' +
+    'Does each call of your function write all of them, also the deletes?',
 };
 
 const REACHES_RESOLVED: Clause = {

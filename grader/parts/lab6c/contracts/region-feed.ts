@@ -50,12 +50,16 @@ const NO_CHANGE_CLAUSES: Readonly<Record<NonNullable<ReturnType<SeenRegion['whyN
 
 const RETURNS_RECORD: Clause = {
   broken: 'returned a change that differs from its record and its value',
-  hint: 'Under which timestamp is the value stored, and since when? How do you tell an empty or missing one from a delete?',
+  hint:
+    'Under which timestamp is the value stored, and since when? ' +
+    'How do you tell an empty or missing one from a delete?',
 };
 
 const RETURNS_CHANGES: Clause = {
   broken: 'left out a change whose record it had got',
-  hint: 'Which of your conditions drops this record? Where do you look for its value? Do you use the batches of each `read`?',
+  hint:
+    'Which of your conditions drops this record? Where do you look for its value? ' +
+    'Do you use the batches of each `read`?',
 };
 
 const NEVER_DECREASES: Clause = {
@@ -70,17 +74,23 @@ const SCANS_LOCKS: Clause = {
 
 const WAITS_FOR_LOCKS: Clause = {
   broken: 'promised a timestamp at which a locked key can still be committed',
-  hint: 'Does your feed know this lock? What is the only operation that ends a lock, and how do you tell two keys apart?',
+  hint:
+    'Does your feed know this lock? ' +
+    'What is the only operation that ends a lock, and how do you tell two keys apart?',
 };
 
 const ASKS_ORACLE_FIRST: Clause = {
   broken: 'promised a timestamp that it had not got before it called `read`',
-  hint: 'A transaction can lock a key and get its commit timestamp between your two calls. In which order do you notice it?',
+  hint:
+    'A transaction can lock a key and get its commit timestamp between your two calls. ' +
+    'In which order do you notice it?',
 };
 
 const PROMISES_LATEST: Clause = {
   broken: 'returned a resolved timestamp that is safe, but earlier than it could be',
-  hint: 'What holds your promise back? If it is a lock: do you follow each operation on `lock`, in the order of `applied`?',
+  hint:
+    'What holds your promise back? ' +
+    'If it is a lock: do you follow each operation on `lock`, in the order of `applied`?',
   detail: 'early resolved timestamps',
 };
 
@@ -141,7 +151,8 @@ class ObservedNext {
   ) {
     this.isFirst = ++feed.calls === 1;
     const { from, skipsCopies } = feed.region.options;
-    const what = `This is call ${feed.calls} of a feed from ${printTimestamp(from)}${skipsCopies ? ' that skips copies' : ''}.`;
+    const kind = skipsCopies ? ' that skips copies' : '';
+    const what = `This is call ${feed.calls} of a feed from ${printTimestamp(from)}${kind}.`;
     call.given(() => what);
     this.errors = new PassedErrors(call);
     call.onThrow((error) => !RunFailed.is(error) && this.checkClosed());

@@ -128,7 +128,7 @@ export class MeteredGroup extends ScriptedGroup {
     return counts;
   }
 
-  /** Also counts how often messages go out and come back until `isDone`: by default, until node 1 has committed its log. */
+  /** Also counts the round trips of messages until `isDone`: by default, until node 1 has committed its log. */
   async countRoundTrips(
     work: () => unknown,
     isDone = (): boolean => this.status(1).commit >= this.status(1).lastIndex,
