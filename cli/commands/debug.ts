@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { courseFor } from '#cli/checkout';
 import type { Action } from '#cli/commands';
 import { debuggedRun } from '#cli/debug/debugged-run';
-import { asInGrade, withFailingRun } from '#cli/debug/failing-run';
+import { asInGrade, notesOnTest, withFailingRun } from '#cli/debug/failing-run';
 import { renderDebugger } from '#cli/debug/html/page';
 import { openInBrowser } from '#cli/debug/open-in-browser';
 import { loadPrograms } from '#cli/debug/programs';
@@ -15,7 +15,7 @@ import { seedRule } from '#cli/grade/seed-rule';
 import { withTestFile } from '#cli/grade/test-file';
 import { type OptionRules, always, sameRule } from '#cli/option-rules';
 import { assumeOption, courseOption, fileOption, integer, positiveInteger, solutionOption } from '#cli/options';
-import { print } from '#cli/print';
+import { print, printError } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { isWriteError, reasonOf } from '#grader/file-error';
 import { type Selection, select } from '#grader/run/plan/plan';
@@ -48,7 +48,11 @@ export function define(command: Command): Action {
     .option('--replay <file>', 'the run in this .replay.json file, which is beside a report')
     .option('--test <text>', 'the test whose name or title contains this text')
     .addOption(fileOption())
-    .option('--seed <n>', 'the seed, whose run is shrunk if it fails (default: one that fails, or 1)', integer)
+    .option(
+      '--seed <n>',
+      'the seed; if it fails, the run of its report, or the shrunk run (default: one that fails, or 1)',
+      integer,
+    )
     .option(
       '--stores <n>',
       'a free run with this many stores (1 to 9) instead of a test; from lab2ac on',
@@ -78,8 +82,11 @@ async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitC
   const selected = debuggedRun(selection, solution);
   const file = output ?? join('reports', `debug-${selected.testId.replace('/', '-')}-${selected.seed}.html`);
   const run = flags.stores === undefined ? await asInGrade(selected, selection, solution) : selected;
+  const isChosenByUser = (flags.test ?? flags.seed ?? flags.replay ?? flags.stores) !== undefined;
+  const notes = [...(isChosenByUser ? [] : notesOnTest(run, selection, solution)), ...(run.notes ?? [])];
+  for (const note of notes) printError(note);
   showProgress('Building the debugger');
-  write(file, renderDebugger({ run, ...(await loadPrograms()) }));
+  write(file, renderDebugger({ run: { ...run, notes }, ...(await loadPrograms()) }));
   print(`Wrote ${withSlashes(file)}. Open it in a browser.`);
   if (open && process.stdout.isTTY) openInBrowser(resolve(file));
   return EXIT.pass;

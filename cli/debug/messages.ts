@@ -21,6 +21,8 @@ export interface DebuggedRun {
   readonly variation: RunVariation;
   /** The line that probably causes the run's failure. A browser cannot search for it. See `TestRun.guess`. */
   readonly guess?: Clue | undefined;
+  /** Sentences that say how the run is related to the one that a grade has shown. */
+  readonly notes?: readonly string[];
   /** The folder of each part. */
   readonly folders: Readonly<Record<string, string>>;
   /** The student's code, also precompiled, and the given code, by path. */

@@ -323,8 +323,9 @@ export class Grading {
     }
     // A run under a debugger has no report, so it must not replace the shrunk run.
     if (results.interrupted || this.flags.inProcess === true) return;
-    const { course, file } = this.flags;
-    last.save(tests, { assumed: this.selection.assumed, course, file, files: this.known.files });
+    const { course, file, replay } = this.flags;
+    const { assumed } = this.selection;
+    last.save(tests, { assumed, course, file, files: this.known.files, isReplay: replay !== undefined });
   }
 
   /** Whether all tests of the parts run, with their default seeds. */

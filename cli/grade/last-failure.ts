@@ -34,6 +34,17 @@ export interface FailedGrade {
   readonly file?: string | undefined;
   /** The files as they were before the tests started. Default: as they are now. */
   readonly files?: PartHashes;
+  /** Whether the run came from a replay file, and so need not be the run of its seed. Default: false. */
+  readonly isReplay?: boolean;
+}
+
+/** The report that a grade has written for a failing seed. */
+export interface ShownReport {
+  readonly seed: number;
+  /** The absolute path of the replay file beside it. */
+  readonly replay: string;
+  /** Whether the grade has left out the shrinking, because it shows another failure first. */
+  readonly isUnshrunk: boolean;
 }
 
 interface SavedRun extends FailingRun {
@@ -67,21 +78,25 @@ export function findReplayFile(report: string | null): string | undefined {
   return file !== undefined && existsSync(file) ? resolve(file) : undefined;
 }
 
-/** Remembers the failure that was last shown for a solution, so that an editor can debug it without questions. */
+/** Remembers the failures that were last shown for a solution, so that a debugger can repeat them without questions. */
 export class LastFailure {
   private readonly cache: SolutionCache<SavedRun>;
+  /** By the id of the test. */
+  private readonly reports: SolutionCache<ShownReport | undefined>;
 
   constructor(
     private readonly solution: Solution,
     private readonly course: Course,
   ) {
     this.cache = new SolutionCache('last-failure', solution);
+    this.reports = new SolutionCache('shown-reports', solution);
   }
 
   /** Remembers the failure that a grade with these results shows first. Does nothing if there is none. */
-  save(results: readonly TestResult[], { assumed, course, file, files = {} }: FailedGrade): void {
+  save(results: readonly TestResult[], { assumed, course, file, files = {}, isReplay }: FailedGrade): void {
     const first = reasonsOf(results, this.course)[0]?.[0];
     if (first === undefined) return;
+    if (isReplay !== true) this.saveReports(results);
     const { seed, report, clause } = first.failure!;
     const run: SavedRun = {
       test: first.id,
@@ -95,6 +110,28 @@ export class LastFailure {
       marksThrow: marksThrow(first.failure!) && (this.course.help === 'full' || first.verdict === 'crash'),
     };
     this.cache.write({ run });
+  }
+
+  private saveReports(results: readonly TestResult[]): void {
+    const reports = this.reports.read();
+    for (const { id, failure } of results) {
+      if (failure?.seed == null) continue;
+      const replay = findReplayFile(failure.report);
+      if (replay === undefined) delete reports[id];
+      else reports[id] = { seed: failure.seed, replay, isUnshrunk: failure.unshrunk === true };
+    }
+    this.reports.write(reports);
+  }
+
+  /** The report of the last failure of this test, if it is about this seed, and still exists. */
+  reportOf(testId: string, seed: number): ShownReport | undefined {
+    const report = this.reports.read()[testId];
+    return report?.seed === seed && existsSync(report.replay) ? report : undefined;
+  }
+
+  /** The id of the test whose failure was shown last. */
+  get testId(): string | undefined {
+    return this.cache.read()['run']?.test;
   }
 
   private filesOfTest(id: string, assumed: ReadonlySet<string>, graded: PartHashes): PartHashes {

@@ -55,16 +55,17 @@ function explained(id: string): Promise<Explained> {
   return reports.get(id)!;
 }
 
-async function explain(id: string, withClause: boolean): Promise<Explained> {
+/** @param whole a run to explain without shrinking it. Default: the shrunk run that kills the mutant */
+async function explain(id: string, withClause: boolean, whole?: { test: string; seed: number }): Promise<Explained> {
   const mutant = mutants.find((each) => each.id === id)!;
   const { parts } = select({ parts: [mutant.part] }, EDITION, SUITES);
   const copy = join(home, String(withClause), id);
   const solution = { name: 'labs', folder: join(copy, 'reference') };
   injectMutant(mutant, copy);
-  const kill = readKnownKills()[id]!;
+  const kill = whole ?? readKnownKills()[id]!;
   const [graded, seed] = [testById(kill.test, EDITION), kill.seed!];
   const folders = foldersFor(solution, parts, new Set());
-  const task = { kind: 'explain', testId: graded.id, folders, seed, maxEvents: 20_000 } as const;
+  const task = { kind: 'explain', testId: graded.id, folders, seed, maxEvents: whole ? 0 : 20_000 } as const;
   const control = { beats: [0], report: () => undefined, abandoned: () => false };
   const failure = ((await runTask(task, control as never)) as ExplainResult).explained!;
   const run = {
@@ -141,6 +142,47 @@ test.each(['lab2b/conflicting-entries-not-deleted', 'lab4b/some-keys-locked'])(
 test('a short screen keeps the election before the wrong call, and leaves out a later heartbeat', async () => {
   const { symptom } = failureView((await explain('lab2a/batch-unlimited', true)).report, { stepsMax: 4 });
   expect(symptom.steps.map((number) => symptom.story!.steps[number - 1]!.say)).toContain('Node 1 leads term 4.');
+});
+
+test.each([
+  ['lab2a/previous-term-not-compared', 3],
+  ['lab2a/conflict-leaves-the-rest', 2],
+  ['lab2a/commit-beyond-append', 2],
+])(
+  '%s: the screen of a run with many faults has the wrong append, and the election of its sender',
+  async (id, seed) => {
+    const { report } = await explain(id, true, { test: 'lab2ab/simulated-replication', seed });
+    const { symptom, clause } = failureView(report);
+    const steps = symptom.steps.map((number) => report.story.steps[number - 1]!);
+    const [append] = report.story.steps[clause!.step! - 1]!.messages!;
+    expect(append!.label).toBe('append');
+    expect(steps.map(({ say }) => say.toLowerCase())).toContainEqual(
+      expect.stringMatching(`^${append!.from} .*leads term`),
+    );
+    expect(report.story.steps.filter(({ fault }) => fault !== undefined).length).toBeLessThanOrEqual(2);
+  },
+);
+
+test.each([
+  ['lab4b/conflict-by-start-timestamp', 2],
+  ['lab4b/locks-overwritten', 1],
+  ['lab4b/newest-value-read', 5],
+])('%s: the head of the failure has the steps of the transaction, and the versions of its key', async (id, seed) => {
+  const { report, subject } = await explain(id, true, { test: 'lab4b/transfers', seed });
+  const story = failureView(report).symptom.story!;
+  const [key, transaction] = [story.versionedKey!, subject!.transaction!];
+  expect(story.steps.map(({ say }) => say)).toContainEqual(expect.stringContaining(`get ${key} at ${transaction}`));
+  const versions = statesAfterSteps(story).at(-1)!.get('store 1')!.rows![`versions of ${JSON.parse(key)}`]!;
+  expect(versions.at(-1)!.text).toMatch(/^"\d+" at \d+$/);
+});
+
+test('a lock appears in the step of its prewrite, even if that request has waited for a latch', async () => {
+  const { story } = (await explain('lab4b/locks-overwritten', true, { test: 'lab4b/transfers', seed: 1 })).report;
+  const label = `lock of ${JSON.parse(story.versionedKey!)}`;
+  const owners = statesAfterSteps(story).map((states) => states.get('store 1')!.rows![label]![0]?.text);
+  const prewriters = story.steps.map(({ say }) => /`prewrite of (transaction \d+)/.exec(say)?.[1]);
+  expect(prewriters.filter(Boolean)).toHaveLength(2);
+  expect(owners.filter((_, i) => prewriters[i])).toEqual(prewriters.filter(Boolean));
 });
 
 test('a story about two column families names them', async () => {
@@ -238,8 +280,8 @@ test('a run that is stuck says who waits for what, and which store is down', () 
 test('the picture of a transaction has the versions of its key', async () => {
   const { story } = (await explained('lab4b/committed-at-start')).report;
   expect(statesAfterSteps(story).at(-1)!.get('store 1')!.rows).toMatchObject({
-    lock: [],
-    versions: [{ text: 'put at 7' }],
+    'lock of a': [],
+    'versions of a': [{ text: '"new" at 7' }],
   });
 });
 

@@ -78,7 +78,8 @@ function underlinedPlace({ line, clause, stack }: Evidence): FailureView['underl
 function wholeCall(layout: Layout): Section | undefined {
   if (layout.kind !== 'call in story') return undefined;
   const { step, given } = layout.clause;
-  return given.length > 0 ? { title: `The call in step ${step}`, text: given } : undefined;
+  const title = step === undefined ? 'The wrong call' : `The call in step ${step}`;
+  return given.length > 0 ? { title, text: given } : undefined;
 }
 
 function wholeMessage({ message: text, story }: FailureReport, { symptom }: Evidence): Section | undefined {

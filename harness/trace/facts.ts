@@ -5,7 +5,7 @@
  */
 export type PlainValue = string | number | boolean;
 
-/** The data of clients that something names. Bytes are printed by `printBytes`. */
+/** The data of clients that something names. Keys are printed by `printEnds`, and values by `printBytes`. */
 export type DataFacts = {
   keys?: readonly string[];
   /** The printed value, if there is exactly one: that of a put, of a record, or of the answer to a get. */
@@ -22,6 +22,8 @@ export type RequestFacts = DataFacts & {
   verb?: 'get' | 'scan' | 'put' | 'delete';
   family?: string;
   isRead?: boolean;
+  /** The printed start timestamp of the transaction that the request belongs to. */
+  transaction?: string;
 };
 
 /** `ok` is a success without any data. A `refusal` is an error or a rejection. */
@@ -50,7 +52,7 @@ export type RecordFacts = DataFacts & {
   index?: number;
   /** The region of an entry. */
   region?: number;
-  /** The printed start timestamp of a lock or a write. */
+  /** The printed start timestamp of a lock, a write or a value. */
   transaction?: string;
   /** The printed timestamp of a write, and what it does to the key. */
   at?: string;

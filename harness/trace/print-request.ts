@@ -2,6 +2,7 @@ import { printBytes } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { describeRequest, isDescribed } from '#kit/mvcc/describe-requests';
 import { describeResponse } from '#kit/mvcc/describe-responses';
+import { printEnds } from '#kit/print-ends';
 import { composeTimestamp, printTimestamp } from '#kit/timestamp';
 import { type Mutation, Op } from '#kit/wire/kvrpc';
 import type { TsoResponse } from '#kit/wire/scheduler';
@@ -21,9 +22,9 @@ export interface RawRequest {
   readonly limit?: number;
 }
 
-/** `put lock/"moon"="Io"`. This text names the operations of clients, so it is a part of trace hashes. */
-export function printRawRequest({ verb, key, cf = '', value, limit }: RawRequest): string {
-  const place = `${cf && `${cf}/`}${printBytes(key)}`;
+/** `put lock/"moon"="Io"`. By default, this text names an operation, so it is a part of trace hashes. */
+export function printRawRequest({ verb, key, cf = '', value, limit }: RawRequest, printKey = printBytes): string {
+  const place = `${cf && `${cf}/`}${printKey(key)}`;
   if (verb === 'scan') return `scan from ${place}, limit ${limit}`;
   return `${verb} ${place}${value === undefined ? '' : `=${printBytes(value)}`}`;
 }
@@ -45,6 +46,9 @@ interface KeyFields extends Partial<Record<'key' | 'startKey' | 'primaryKey' | '
   readonly mutations?: readonly Mutation[];
 }
 
+/** Each request of a transaction has its start timestamp in one of these fields. */
+type TimestampFields = Partial<Record<'startVersion' | 'version' | 'lockTs', bigint>>;
+
 /** @param method a method of the raw API */
 export function rawRequestIn({ method, request }: Omit<Call, 'name'>): RawRequest {
   const { key, startKey } = request as KeyFields;
@@ -61,14 +65,25 @@ export function requestFacts({ method, request }: Omit<Call, 'name'>): RequestFa
       each ? keyValueFacts(each) : [],
     );
     const changed = mutations.map((each) => keyValueFacts(each.key, each.op === Op.Put ? each.value : undefined));
-    return { ...joinData([...named, ...changed]), isRead: method === 'kvGet' || method === 'kvScan' };
+    const { startVersion, version, lockTs } = request as TimestampFields;
+    return {
+      ...joinData([...named, ...changed]),
+      isRead: method === 'kvGet' || method === 'kvScan',
+      transaction: printTimestamp((startVersion ?? version ?? lockTs)!),
+    };
   });
 }
 
 /** Prints a request as one line. Transactional requests are described by their content. */
 export function printRequest({ name, method, request }: Call): string {
   if (method === 'readPlaces' && Array.isArray(request)) return `read ${request.length} keys at once`;
+  if (RAW_VERBS.has(method)) return attempt(() => printNamed(name, rawRequestIn({ method, request }))) ?? name;
   return isDescribed(method) ? (attempt(() => describeRequest(method, request as never)) ?? name) : name;
+}
+
+/** A test may give a raw request a name of its own, which is kept. */
+function printNamed(name: string, request: RawRequest): string {
+  return name === printRawRequest(request) ? printRawRequest(request, printEnds) : name;
 }
 
 /** A short name for a request, to print beside its response: `prewrite of transaction 1267.0`, `get "a" at 1267.0`. */

@@ -1,5 +1,6 @@
 import { printBytes } from '#kit/bytes';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
+import { printEnds } from '#kit/print-ends';
 
 import type { AnswerFacts, DataFacts, OperationFacts, RecordFacts, RequestFacts } from './facts';
 import { plainAnswerFacts, printPlainAnswer } from './print-plain-answer';
@@ -51,7 +52,7 @@ export const PLAIN_PRINTERS: Printers = {
 
 export function keyValueFacts(key: Uint8Array, bytes?: Uint8Array): DataFacts {
   const value = bytes && printBytes(bytes);
-  return { keys: [printBytes(key)], ...(value !== undefined && { value, values: [value] }) };
+  return { keys: [printEnds(key)], ...(value !== undefined && { value, values: [value] }) };
 }
 
 export function putValue(operation: WriteOperation): Uint8Array | undefined {
@@ -63,7 +64,7 @@ export function printBatch(batch: readonly OperationFacts[]): string {
 }
 
 function printKey(cf: string, key: Uint8Array): string {
-  return `${cf}/${printBytes(key)}`;
+  return `${cf}/${printEnds(key)}`;
 }
 
 function printRecord(cf: string, key: Uint8Array, value: Uint8Array): string {

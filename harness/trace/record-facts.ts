@@ -1,10 +1,10 @@
 /** The facts of a store's records. Data that cannot be decoded count as those of a raw request. */
-import { printBytes } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { describeMvccKey } from '#kit/mvcc/describe-mvcc';
 import { decodeLockKey, decodeVersionKey } from '#kit/mvcc/keys';
 import { decodeLock } from '#kit/mvcc/lock';
 import { WriteKind, decodeWrite } from '#kit/mvcc/write';
+import { printEnds } from '#kit/print-ends';
 import { decodeCommand } from '#kit/store/command';
 import { batchItems } from '#kit/store/describe-record';
 import { RAFT_COLUMN_FAMILY, parseRecordKey } from '#kit/store/layout';
@@ -68,11 +68,12 @@ function ofTransaction(family: string, key: Uint8Array, value: Uint8Array | unde
   if (describeMvccKey(family, key) === undefined) return undefined;
   if (family === 'lock') {
     const transaction = value && printTimestamp(decodeLock(value).startTimestamp);
-    return { record: 'lock', family, keys: [printBytes(decodeLockKey(key))], transaction };
+    return { record: 'lock', family, keys: [printEnds(decodeLockKey(key))], transaction };
   }
   const { userKey, timestamp } = decodeVersionKey(key);
-  if (family !== 'write') return { record: 'value', family, ...keyValueFacts(userKey, value) };
+  if (family !== 'write')
+    return { record: 'value', family, ...keyValueFacts(userKey, value), transaction: printTimestamp(timestamp) };
   const write = value && decodeWrite(value);
   const content = write && { transaction: printTimestamp(write.startTimestamp), change: CHANGES[write.kind] };
-  return { record: 'write', family, keys: [printBytes(userKey)], at: printTimestamp(timestamp), ...content };
+  return { record: 'write', family, keys: [printEnds(userKey)], at: printTimestamp(timestamp), ...content };
 }

@@ -17,8 +17,10 @@ export interface CheckSubject {
   /** The virtual time at which a check of `typekv/lab` has last passed. */
   readonly acceptedAtMicros?: number | undefined;
   readonly region?: number | undefined;
-  /** A client's key, as `printBytes` prints it. */
+  /** A client's key, as `printEnds` prints it. */
   readonly key?: string | undefined;
+  /** The start timestamp of the transaction that went wrong, as `printTimestamp` prints it. */
+  readonly transaction?: string | undefined;
   /** An index of the log. */
   readonly index?: number | undefined;
   /** The fields of the actors' state that are wrong, named as in the notes of the state: `commit`, `members`. */
@@ -119,6 +121,7 @@ const FIELDS: Readonly<Record<keyof CheckSubject, Test>> = {
   acceptedAtMicros: optional(Number.isFinite),
   region: optional(Number.isSafeInteger),
   key: optional(isText),
+  transaction: optional(isText),
   index: optional(Number.isSafeInteger),
   fields: optional(listOf(isText)),
   call: optional(isText),

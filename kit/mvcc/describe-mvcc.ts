@@ -6,6 +6,7 @@ import { printBytes } from '#kit/bytes';
 import { GROUP_BYTES } from '#kit/codec/memcomparable';
 import { UINT64_BYTES } from '#kit/codec/uint64';
 import type { WriteOperation } from '#kit/engine';
+import { printEnds } from '#kit/print-ends';
 import { printTimestamp } from '#kit/timestamp';
 
 import { decodeLockKey, decodeVersionKey } from './keys';
@@ -28,12 +29,12 @@ export function describeMvccRecord(cf: string, key: Uint8Array, value: Uint8Arra
 export function describeMvccKey(cf: string, key: Uint8Array): string | undefined {
   if (!canBeOfTransaction({ cf, key })) return undefined;
   return orUndefined(() => {
-    if (cf === 'lock') return `lock of ${printBytes(decodeLockKey(key))}`;
+    if (cf === 'lock') return `lock of ${printEnds(decodeLockKey(key))}`;
     if (cf !== 'write' && cf !== 'default') return undefined;
     const { userKey, timestamp } = decodeVersionKey(key);
     return cf === 'write'
-      ? `write of ${printBytes(userKey)} at ${printTimestamp(timestamp)}`
-      : `value of ${printBytes(userKey)} by transaction ${printTimestamp(timestamp)}`;
+      ? `write of ${printEnds(userKey)} at ${printTimestamp(timestamp)}`
+      : `value of ${printEnds(userKey)} by transaction ${printTimestamp(timestamp)}`;
   });
 }
 
@@ -41,7 +42,7 @@ export function describeMvccKey(cf: string, key: Uint8Array): string | undefined
 export function describeLock({ kind, startTimestamp, primary, ttlMs }: Lock): string {
   return (
     `${WriteKind[kind].toLowerCase()} by transaction ${printTimestamp(startTimestamp)}, primary key ` +
-    `${printBytes(primary)}, TTL ${ttlMs} ms`
+    `${printEnds(primary)}, TTL ${ttlMs} ms`
   );
 }
 
@@ -56,7 +57,7 @@ export function describeKind(kind: WriteKind): string {
 }
 
 function describePut({ cf, key, value }: { cf: string; key: Uint8Array; value: Uint8Array }): string | undefined {
-  if (cf === 'lock') return `lock ${printBytes(decodeLockKey(key))}: ${describeLock(decodeLock(value))}`;
+  if (cf === 'lock') return `lock ${printEnds(decodeLockKey(key))}: ${describeLock(decodeLock(value))}`;
   if (cf !== 'write') {
     const record = describeMvccRecord(cf, key, value);
     return record && `put ${record}`;
@@ -64,9 +65,9 @@ function describePut({ cf, key, value }: { cf: string; key: Uint8Array; value: U
   const { userKey, timestamp } = decodeVersionKey(key);
   const { kind, startTimestamp } = decodeWrite(value);
   if (kind === WriteKind.Rollback && timestamp === startTimestamp)
-    return `roll back ${printBytes(userKey)} of transaction ${printTimestamp(startTimestamp)}`;
+    return `roll back ${printEnds(userKey)} of transaction ${printTimestamp(startTimestamp)}`;
   return (
-    `commit ${printBytes(userKey)} at ${printTimestamp(timestamp)} by transaction ` +
+    `commit ${printEnds(userKey)} at ${printTimestamp(timestamp)} by transaction ` +
     `${printTimestamp(startTimestamp)}: ${describeKind(kind)}`
   );
 }
@@ -74,7 +75,7 @@ function describePut({ cf, key, value }: { cf: string; key: Uint8Array; value: U
 function describeDelete({ cf, key }: { cf: string; key: Uint8Array }): string | undefined {
   const place = describeMvccKey(cf, key);
   if (place === undefined) return undefined;
-  return cf === 'lock' ? `unlock ${printBytes(decodeLockKey(key))}` : `delete ${place}`;
+  return cf === 'lock' ? `unlock ${printEnds(decodeLockKey(key))}` : `delete ${place}`;
 }
 
 function describeValue(cf: string, value: Uint8Array): string {

@@ -2,6 +2,7 @@ import { bytesOf } from '#kit/bytes';
 import { Op, PrewriteRequest } from '#kit/wire/kvrpc';
 
 import {
+  FOR_HASHES,
   describeCommit,
   describeGet,
   describeKeyError,
@@ -44,5 +45,5 @@ test('errors are described in words', () => {
 test('long timestamps are short, unless the caller prints them', () => {
   const request = { context: undefined, key: a, version: 1141n << 18n };
   expect(describeRequest('kvGet', request)).toBe('get "a" at 1141.0');
-  expect(describeRequest('kvGet', request, String)).toBe(`get "a" at ${1141n << 18n}`);
+  expect(describeRequest('kvGet', request, FOR_HASHES)).toBe(`get "a" at ${1141n << 18n}`);
 });

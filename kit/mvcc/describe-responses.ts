@@ -1,5 +1,6 @@
 /** Describes the responses to the requests of transactions for people. */
 import { printBytes } from '#kit/bytes';
+import { printEnds } from '#kit/print-ends';
 import { quantity } from '#kit/quantity';
 import { printTimestamp } from '#kit/timestamp';
 import {
@@ -53,7 +54,7 @@ function describePrewritten({ minCommitTs, onePcCommitTs }: PrewriteResponse): s
 
 /** Describes the result of a scan, `2 keys: "a", "b"`, and the locks that the scan found. */
 function describePairs({ pairs }: ScanResponse): string {
-  const found = pairs.map(({ key, error }) => describeError(error) ?? printBytes(key)).join(', ');
+  const found = pairs.map(({ key, error }) => describeError(error) ?? printEnds(key)).join(', ');
   return pairs.length === 0 ? 'no keys' : `${quantity(pairs.length, 'key')}: ${found}`;
 }
 

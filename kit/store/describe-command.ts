@@ -1,5 +1,6 @@
 import { printBytes } from '#kit/bytes';
 import { describeMvccOperation } from '#kit/mvcc/describe-mvcc';
+import { printEnds } from '#kit/print-ends';
 import type { Peer } from '#kit/wire/meta';
 import { ConfChangeType } from '#kit/wire/raft';
 import type { AdminRequest, ChangePeerRequest, RaftCmdRequest, Request } from '#kit/wire/raft-command';
@@ -35,7 +36,7 @@ function describeOperation({ put, delete: remove, snap }: Request): string {
 }
 
 function place({ cf, key }: { readonly cf: string; readonly key: Uint8Array }): string {
-  return cf === 'default' ? printBytes(key) : `${cf}/${printBytes(key)}`;
+  return cf === 'default' ? printEnds(key) : `${cf}/${printEnds(key)}`;
 }
 
 function describeAdmin({ compactLog, changePeer, changePeerV2, split, transferLeader }: AdminRequest): string {
@@ -46,7 +47,7 @@ function describeAdmin({ compactLog, changePeer, changePeerV2, split, transferLe
     return `${changePeer.changeType === ConfChangeType.AddNode ? 'add' : 'remove'} ${describePeer(changePeer.peer)}`;
   if (split !== undefined)
     return (
-      `split at ${printBytes(split.splitKey)} into region ${split.newRegionId} with peers ` +
+      `split at ${printEnds(split.splitKey)} into region ${split.newRegionId} with peers ` +
       `${split.newPeerIds.join(', ')}`
     );
   return transferLeader === undefined

@@ -1,6 +1,7 @@
 import { printBytes } from '#kit/bytes';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import { describeMvccKey, describeMvccOperation, describeMvccRecord } from '#kit/mvcc/describe-mvcc';
+import { printEnds } from '#kit/print-ends';
 import type { HardState } from '#kit/wire/raft';
 
 import { describeCommand } from './describe-command';
@@ -74,8 +75,7 @@ function describeOperation(operation: WriteOperation): string {
  */
 export function describeRecord(cf: string, key: Uint8Array, value: Uint8Array): string {
   const record = cf === RAFT_COLUMN_FAMILY ? parseRecordKey(key) : undefined;
-  if (record === undefined)
-    return describeMvccRecord(cf, key, value) ?? `${cf}/${printBytes(key)}=${printBytes(value)}`;
+  if (record === undefined) return describeMvccRecord(cf, key, value) ?? `${cf}/${printEnds(key)}=${printBytes(value)}`;
   try {
     return `${regionPrefix(record)}${describeValue(record, value)}`;
   } catch {
@@ -86,7 +86,7 @@ export function describeRecord(cf: string, key: Uint8Array, value: Uint8Array): 
 /** Describes the key of a record: `entry 6`, `the apply state`. */
 export function describeKey(cf: string, key: Uint8Array): string {
   const record = cf === RAFT_COLUMN_FAMILY ? parseRecordKey(key) : undefined;
-  if (record === undefined) return describeMvccKey(cf, key) ?? `${cf}/${printBytes(key)}`;
+  if (record === undefined) return describeMvccKey(cf, key) ?? `${cf}/${printEnds(key)}`;
   return `${regionPrefix(record)}${record.kind}${record.kind === 'entry' ? ` ${record.index}` : ''}`;
 }
 

@@ -1,4 +1,4 @@
-import { printBytes } from '#kit/bytes';
+import { printEnds } from '#kit/print-ends';
 import { type Peer, PeerRole, type Region, type RegionEpoch } from '#kit/wire/meta';
 
 /** The bounds of a range without keys. */
@@ -47,8 +47,8 @@ export function versionOf({ regionEpoch }: { readonly regionEpoch?: RegionEpoch 
 export function printRange({ startKey, endKey }: Pick<Region, 'startKey' | 'endKey'>): string {
   if (startKey.length === 0 && endKey.length === 0) return 'all keys';
   return (
-    `${startKey.length === 0 ? 'the first key' : printBytes(startKey)} to ` +
-    `${endKey.length === 0 ? 'the last key' : printBytes(endKey)}`
+    `${startKey.length === 0 ? 'the first key' : printEnds(startKey)} to ` +
+    `${endKey.length === 0 ? 'the last key' : printEnds(endKey)}`
   );
 }
 

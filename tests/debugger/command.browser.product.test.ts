@@ -21,6 +21,8 @@ const VOTE: Replacement = ['lab2a/election.ts', GRANTS, "const grants = isFree;\
 const LOOP: Replacement = ['lab2a/election.ts', GRANTS, `while (state.term > 0) {}\n  ${GRANTS}`];
 const NO_SYNC: Replacement = ['lab1/standalone-storage.ts', 'sync: true', 'sync: false'];
 const GET: Replacement = ['lab4b/get.ts', 'startTimestamp <= version', 'startTimestamp === version'];
+const CONFLICT: Replacement = ['lab4b/prewrite.ts', 'newest.commitTimestamp <', 'newest.startTimestamp <'];
+const PREVIOUS_TERM: Replacement = ['lab2a/log.ts', 'previousIndex) !== previousTerm', 'previousIndex) === undefined'];
 
 describeInBrowser('the page of typekv debug', () => {
   jest.setTimeout(180_000);
@@ -107,6 +109,32 @@ describeInBrowser('the page of typekv debug', () => {
     await debug(solution, part, '--test', name);
     expect(ofReport).toContainEqual(expect.stringMatching(/\.ts:\d+/));
     expect(await told()).toEqual(ofReport);
+  });
+
+  test('after a grade, it has the run of a report that is not shrunk, and says so', async () => {
+    const solution = solutionWith(PREVIOUS_TERM);
+    const reports = mkdtempSync(join(folder, 'reports-'));
+    await runTypekv('grade', 'lab2ab', '--solution', solution, '--report', reports, '--no-type-check');
+    await debug(solution, 'lab2ab');
+    const steps = (): Promise<string[]> => page.locator('.story').first().locator('.story-caption p').allTextContents();
+    const [ofDebugger, origin] = [await steps(), await page.innerText('#origin')];
+    expect(origin).toMatch(/^The last failure that you saw was that of lab2ab\/figure-8\..* It is not shrunk/);
+    await page.goto(pathToFileURL(join(reports, /\S+\.html/.exec(origin)![0])).href);
+    expect(ofDebugger).toEqual(await steps());
+
+    rmSync(reports, { recursive: true });
+    await debug(solution, 'lab2ab', '--test', 'simulated-replication');
+    expect(await page.innerText('#origin')).toMatch(/^This is a newly shrunk run of seed \d+/);
+  });
+
+  test('the story of a lost transfer has its steps, and the box of the store begins with its key', async () => {
+    await debug(solutionWith(CONFLICT), 'lab4b', '--test', 'transfers');
+    const story = await page.innerText('#story');
+    const account = /Expected that (\w+) has/.exec(story)![1]!;
+    expect(story).toMatch(new RegExp(`get "${account}" at (\\d+)[^]*prewrite of transaction \\1,`));
+    expect(story).toContain(`versions of ${account}`);
+    await click('Open the run');
+    expect(await page.locator('#stage .story-versions .story-cell:visible').first().innerText()).toContain(account);
   });
 
   test('without --test it opens a failing simulation, and a scripted test shows only its failing case', async () => {

@@ -9,6 +9,7 @@ import { ChoiceBar } from './choice-bar';
 import { WorkerConnection, type DebuggerThread } from './connection';
 import { withDescriptions } from './described';
 import { keepingFocus } from './focus';
+import { withFailedKeyFirst } from './failed-key';
 import { DebuggerKeyboard } from './keyboard';
 import { type Mark, Marks, storyMarks } from './marks';
 import { openingPosition } from './opening';
@@ -64,6 +65,7 @@ class Page {
     byId('until-leader').hidden = run.actor === 'node';
     this.isFreeRun = run.testId.includes('/free-run-');
     byId('test').textContent = run.testId;
+    this.story.showOrigin(run.notes ?? []);
     try {
       await this.session.open(run, ({ title, trace, steps }, explained) => {
         byId('title').textContent = explained?.view.title ?? title;
@@ -164,7 +166,7 @@ class Page {
         }),
       'disk-panel': () =>
         filePanel(this.session.branch.trace.filter(({ step }) => step <= moment.step)) ?? diskPanel(stores, before),
-      'keys-panel': () => keyPanel(stores),
+      'keys-panel': () => keyPanel(withFailedKeyFirst(stores, this.session.branch.explained)),
       'steps-panel': () => stepPanel(this.session, this.allMarks),
     };
     open.replaceChildren(...content[open.id]!());

@@ -29,6 +29,12 @@ export class StoryView {
     if (hadFocus && !isShown) focusOn(byId('picture'));
   }
 
+  /** See `DebuggedRun.notes`. */
+  showOrigin(notes: readonly string[]): void {
+    byId('origin').textContent = notes.join(' ');
+    byId('origin').hidden = notes.length === 0;
+  }
+
   draw(): void {
     const { explained } = this.session.branch;
     byId('to-story').hidden = explained === undefined;

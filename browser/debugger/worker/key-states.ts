@@ -7,17 +7,18 @@ import { decodeLockKey, decodeVersionKey, versionKey } from '#kit/mvcc/keys';
 import { decodeLock } from '#kit/mvcc/lock';
 import { printTimestamp } from '#kit/timestamp';
 import { WriteKind, decodeWrite } from '#kit/mvcc/write';
+import { printEnds } from '#kit/print-ends';
 
 /** The locks and versions of the keys of transactions. Records that cannot be decoded belong to no transaction. */
 export function keyStates(tree: MemTree): readonly KeyState[] {
   const locks = new Map<string, string>();
   const versions = new Map<string, KeyState['versions'][number][]>();
   for (const { key, value } of entriesIn({ tree }, 'lock'))
-    ifDecoded(() => locks.set(printBytes(decodeLockKey(key)), describeLock(decodeLock(value))));
+    ifDecoded(() => locks.set(printEnds(decodeLockKey(key)), describeLock(decodeLock(value))));
   for (const { key, value } of entriesIn({ tree }, 'write')) {
     ifDecoded(() => {
       const { userKey, timestamp } = decodeVersionKey(key);
-      const name = printBytes(userKey);
+      const name = printEnds(userKey);
       versions.set(name, [
         ...(versions.get(name) ?? []),
         { timestamp: printTimestamp(timestamp), text: describeVersion(tree, userKey, value) },

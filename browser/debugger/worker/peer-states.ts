@@ -10,6 +10,7 @@ import { actorName } from '#harness/simulation/address';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { type StateNote, type TraceValue, shownFields } from '#harness/trace/vocabulary';
 import { printBytes } from '#kit/bytes';
+import { printEnds } from '#kit/print-ends';
 import type { RaftState } from '#kit/raft/state';
 import { describeCommand } from '#kit/store/describe-command';
 import { RAFT_COLUMN_FAMILY, entryKey, parseRecordKey } from '#kit/store/layout';
@@ -76,7 +77,7 @@ function plainNode({ node, disk }: RaftDriver): PeerState {
 
 function rangeOf(region: Region): Pick<PeerState, 'range'> {
   if (!isInitialized(region)) return {};
-  const text = (key: Uint8Array): string => (key.length === 0 ? '' : printBytes(key));
+  const text = (key: Uint8Array): string => (key.length === 0 ? '' : printEnds(key));
   return { range: { start: text(region.startKey), end: text(region.endKey) } };
 }
 

@@ -59,6 +59,7 @@ export const body = (subject: Subject): string => `<header>
 <span class="test" id="test"></span></p>
   <h1 id="title">The run is repeated …</h1>
   <details><summary id="why-line"></summary><pre id="why-all"></pre></details>
+  <p id="origin" hidden></p>
 </header>
 <section id="story" aria-label="The story of the failure" hidden>
   <p><button type="button" id="to-run" class="main">Open the run</button> \

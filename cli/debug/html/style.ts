@@ -26,6 +26,8 @@ h1 { margin: 4px 0 2px; font-size: 18px; }
 header summary { overflow: hidden; color: var(--soft); text-overflow: ellipsis; white-space: nowrap; }
 /* The message of a failure is the first thing to read. */
 header.bad summary { max-height: 2.9em; white-space: normal; }
+#origin { margin-top: 6px; color: var(--soft); font-size: 13px; overflow-wrap: anywhere; }
+body:has(#story[hidden]) header.bad #origin { display: none; }
 header pre { max-height: 30vh; margin: 6px 0 0; overflow: auto; white-space: pre-wrap; overflow-wrap: anywhere; }
 
 #story { display: grid; flex: none; grid-template-columns: minmax(0, 1fr); gap: 14px; width: 100%; max-width: 1280px;

@@ -3,7 +3,7 @@
  * always answers, and a request has a deadline.
  */
 import type * as LatchesFile from '#cluster/transactions/latches';
-import { printBytes } from '#kit/bytes';
+import { printEnds } from '#kit/print-ends';
 import { withSlashes } from '#server/system/paths';
 
 import type { PendingWaits } from './pending-waits';
@@ -21,6 +21,6 @@ export function watchGivenWaits(file: string, exports: unknown, waits: PendingWa
 }
 
 function describeLatches(keys: readonly Uint8Array[]): string {
-  const which = keys.length === 1 ? `the key ${printBytes(keys[0]!)}` : `one of its ${keys.length} keys`;
+  const which = keys.length === 1 ? `the key ${printEnds(keys[0]!)}` : `one of its ${keys.length} keys`;
   return `the latch of ${which}, which an unfinished \`update\` holds`;
 }

@@ -1,10 +1,10 @@
-import { printBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { KeyRange, WriteOperation } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { check, printValue } from '#harness/checkers/check';
 import { printBoth } from '#harness/checkers/difference';
 import { type RunFailed, violation } from '#harness/verdict/verdict';
+import { printEnds } from '#kit/print-ends';
 
 import { isHosted, type RegionStep } from './batch-steps';
 import { firstDifference, isSame, isSameWrite } from './compare-data';
@@ -69,10 +69,10 @@ export class DataCheck {
   /** Checks a key that belongs to none of the store's regions. */
   private checkOther(cf: string, key: Uint8Array, found: Uint8Array | undefined, who: string): void {
     const message = (): string =>
-      `${who}: ${cf}/${printBytes(key)} is in no region of the store. Expected that it is not on the disk, found ` +
+      `${who}: ${cf}/${printEnds(key)} is in no region of the store. Expected that it is not on the disk, found ` +
       `${printValue(found)}. The data of a removed peer must be deleted.`;
     check(found === undefined || this.records.isLeftover(key), 'data of removed peers', message, () => ({
-      key: printBytes(key),
+      key: printEnds(key),
     }));
   }
 
@@ -123,7 +123,7 @@ export class DataCheck {
     const expected = history.explain(cf, key, applied, wanted);
     return violation('applied state', `${what}. Expected ${expected}; found ${found}.`, [], () => ({
       region: regionId,
-      key: printBytes(key),
+      key: printEnds(key),
       unsafe: history.isHarmful({ cf, key, value: tree.get(cf, key) }, applied),
     }));
   }

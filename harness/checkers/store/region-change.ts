@@ -2,8 +2,8 @@
  * The rules by which a command changes a region. They are implemented independently of the solution, in order to check
  * it.
  */
-import { printBytes } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
+import { printEnds } from '#kit/print-ends';
 import { contains } from '#kit/store/key-range';
 import { printRange } from '#kit/store/region';
 import { rangeOf } from '#kit/store/snapshot-data';
@@ -35,7 +35,7 @@ export function whyNotCurrent(region: Region, { header, requests, adminRequest }
   const outside = (key: Uint8Array | undefined): string | undefined =>
     key === undefined || contains(rangeOf(region), key)
       ? undefined
-      : `the key ${printBytes(key)} is not in the region, which has ${printRange(region)}`;
+      : `the key ${printEnds(key)} is not in the region, which has ${printRange(region)}`;
   switch (adminRequest?.cmdType) {
     case undefined:
       return (

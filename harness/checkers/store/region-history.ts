@@ -1,4 +1,4 @@
-import { equalBytes, printBytes } from '#kit/bytes';
+import { equalBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { KeyRange, WriteOperation } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
@@ -12,6 +12,7 @@ import type { Entry } from '#kit/wire/raft';
 import { AdminCmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 import { check } from '#harness/checkers/check';
 import { type StoredValue, isHarmfulValue } from '#harness/checkers/store/harm';
+import { printEnds } from '#kit/print-ends';
 import { confVerOf } from '#kit/store/region';
 
 import { type RegionChange, changedPeers, splitHalves, whyNotCurrent } from './region-change';
@@ -160,7 +161,7 @@ export class RegionHistory {
     const isToKey = (write: WriteOperation): boolean => write.cf === cf && equalBytes(write.key, key);
     const position = this.states.slice(0, index - this.first + 1).findLastIndex(({ writes }) => writes.some(isToKey));
     const write = this.states[position]?.writes.findLast(isToKey);
-    const where = `${cf}/${printBytes(key)}`;
+    const where = `${cf}/${printEnds(key)}`;
     const entry = this.first + position;
     const ignored = this.states
       .slice(0, index - this.first + 1)
@@ -198,7 +199,7 @@ function changeOf(region: Region, { adminRequest }: RaftCmdRequest): Omit<Region
 /** Checks that a write names a valid column family. No store could apply it otherwise. */
 function checkFamily({ type, cf, key }: WriteOperation, index: number): void {
   const message = (): string =>
-    `Entry ${index} is committed, with the command ${type} ${cf}/${printBytes(key)}. Expected only commands ` +
+    `Entry ${index} is committed, with the command ${type} ${cf}/${printEnds(key)}. Expected only commands ` +
     `whose column families are ${DATA_COLUMN_FAMILIES.join(', ')}: ` +
     'all others must be refused before they are proposed.';
   check(

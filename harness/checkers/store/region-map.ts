@@ -1,4 +1,4 @@
-import { equalBytes, printBytes } from '#kit/bytes';
+import { equalBytes } from '#kit/bytes';
 import { MemTree } from '#kit/engines/mem-tree';
 import type { LogState } from '#kit/raft/state';
 import { initialLog } from '#kit/store/initial-peer';
@@ -6,6 +6,7 @@ import { RegionIndex } from '#cluster/keys/region-index';
 import { rangeOf } from '#kit/store/snapshot-data';
 import type { Peer, Region } from '#kit/wire/meta';
 import { check } from '#harness/checkers/check';
+import { printEnds } from '#kit/print-ends';
 
 import type { RegionChange } from './region-change';
 import { RegionHistory, type RegionObserver, only } from './region-history';
@@ -99,7 +100,7 @@ export class CommittedRegionMap {
       !equalBytes(left.startKey, left.endKey),
       'splitting',
       () =>
-        `${what} that splits it at its start key, ${printBytes(left.startKey)}. ` +
+        `${what} that splits it at its start key, ${printEnds(left.startKey)}. ` +
         'Expected this split to be refused before it is proposed: the left half has no keys.',
     );
     check(

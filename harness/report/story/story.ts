@@ -16,6 +16,8 @@ export interface Story {
   readonly comparison?: Comparison;
   /** The machines that have broken the rule, if these are known. A table shows their state first. */
   readonly blamed?: readonly string[];
+  /** In a story of transactions, the printed key whose versions explain the failure. */
+  readonly versionedKey?: string;
 }
 
 export const STEPS_MAX = 7;

@@ -46,8 +46,10 @@ function shownStory(facts: FailureFacts): Story | undefined {
   return isStub(facts) || facts.property === 'forbidden call' ? undefined : facts.story;
 }
 
-/** One wrong call needs no story, unless a fault or several machines take part in its harm. */
-function needsStory(clause: BrokenClause, { actors, steps }: Story, { isScripted }: FailureFacts): boolean {
+/** One wrong call needs no story, unless a fault, several machines or concurrent transactions take part in its harm. */
+function needsStory(clause: BrokenClause, story: Story, { isScripted }: FailureFacts): boolean {
+  const { actors, steps, versionedKey } = story;
+  if (versionedKey !== undefined && actors.filter(({ kind }) => kind === 'client').length > 1) return true;
   // A scripted test may reject the call at once. Then the earlier steps only prepare it, and the last repeats it.
   if (clause.step === undefined || (isScripted === true && clause.step >= steps.length - 1)) return false;
   const changed = steps.flatMap(({ state = {} }) => Object.keys(state));

@@ -6,6 +6,7 @@ import type { SimulatedClient } from '#harness/simulation/simulated-client';
 import type { Simulation } from '#harness/simulation/simulation';
 import type { KeyValue } from '#kit/engine';
 import { type RawRequest, printRawRequest, rawRequestFacts } from '#harness/trace/print-request';
+import { printEnds } from '#kit/print-ends';
 
 import { clientClasses } from './client-classes';
 import { clientRuntime } from './client-runtime';
@@ -80,6 +81,7 @@ export class StoreClient {
     request: RawRequest,
     run: () => Promise<CallResult<Response>>,
   ): Promise<CallResult<Response>> {
-    return this.client.operation(printRawRequest(request), run, undefined, { request: () => rawRequestFacts(request) });
+    const told = { what: () => printRawRequest(request, printEnds), request: () => rawRequestFacts(request) };
+    return this.client.operation(printRawRequest(request), run, undefined, told);
   }
 }

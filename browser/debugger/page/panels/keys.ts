@@ -1,6 +1,7 @@
 import type { KeyState, PeerState, StoreState } from '#cli/debug/messages';
 import { element } from '#browser/report/element';
 import { colorOfRole } from '#browser/report/palette';
+import { onlyLastBytes } from '#kit/print-ends';
 
 /** The panel with each store's regions along the key space, and with the locks and versions of transactions. */
 export function keyPanel(stores: readonly StoreState[]): readonly HTMLElement[] {
@@ -29,7 +30,11 @@ function line(peers: readonly PeerState[], borders: readonly string[]): HTMLElem
     const to = range.end === '' ? parts : borders.indexOf(range.end) + 1;
     const text = `${region}: ${range.start}–${range.end}`;
     const role = String(fields['role'] ?? '');
-    const part = element('span', { class: `event role-${colorOfRole(role)}`, title: `region ${text}, ${role}` }, text);
+    const part = element(
+      'span',
+      { class: `event role-${colorOfRole(role)}`, title: `region ${text}, ${role}` },
+      onlyLastBytes(text),
+    );
     part.style.left = `${(100 * from) / parts}%`;
     part.style.width = `${(100 * (to - from)) / parts}%`;
     made.append(part);

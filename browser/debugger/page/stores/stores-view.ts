@@ -4,6 +4,7 @@ import { regionFacts } from '#harness/report/story/boxes';
 import { renderScene } from '#harness/report/story/html/render-story';
 import { ACTORS_MAX } from '#harness/report/story/story';
 
+import { withFailedKeyFirst } from '../failed-key';
 import { momentStory } from './moment-story';
 import type { PageSession } from '../session';
 import { CELLS_MAX, type LogWindow, lastIndex } from './store-boxes';
@@ -34,7 +35,8 @@ export class StoresView {
   draw(actors: readonly string[]): void {
     const { moment, branch } = this.session;
     const window = this.logWindow();
-    const story = momentStory({ moment, trace: branch.trace, actors, window });
+    const stores = withFailedKeyFirst(moment.stores, branch.explained);
+    const story = momentStory({ moment: { ...moment, stores }, trace: branch.trace, actors, window });
     const machines = story.actors.filter(({ kind }) => kind === 'machine');
     const size = Math.min(ACTORS_MAX, machines.length);
     this.figure.className = `story-figure story-machines-${size}${window === undefined ? '' : ' story-numbered'}`;

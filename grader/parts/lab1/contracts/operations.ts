@@ -5,6 +5,7 @@ import { COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import { type ErrorCode, TypeKVError } from '#kit/errors';
 import { MAX_KEY_BYTES } from '#kit/limits';
+import { printEnds } from '#kit/print-ends';
 
 export interface Slot {
   readonly cf: string;
@@ -16,7 +17,7 @@ export function slotId({ cf, key }: Slot): string {
 }
 
 export function showSlot({ cf, key }: Slot): string {
-  return `${cf}/${printBytes(key)}`;
+  return `${cf}/${printEnds(key)}`;
 }
 
 export function showOperation(operation: WriteOperation): string {

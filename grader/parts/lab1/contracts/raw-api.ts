@@ -3,11 +3,12 @@ import type { Call, Clause, Contracts, Values } from '#grader/diagnosis/contract
 import * as notes from '#grader/diagnosis/contracts/exam-notes';
 import { showValue } from '#grader/diagnosis/contracts/values';
 import { equalValues, printBoth } from '#harness/checkers/difference';
-import { EMPTY_BYTES, compareBytes, copyBytes, printBytes } from '#kit/bytes';
+import { EMPTY_BYTES, compareBytes, copyBytes } from '#kit/bytes';
 import { DEFAULT_COLUMN_FAMILY } from '#kit/column-family';
 import type { KeyValue, WriteOperation } from '#kit/engine';
 import { MAX_KEY_BYTES } from '#kit/limits';
 import { nextUserKey } from '#kit/mvcc/keys';
+import { printEnds } from '#kit/print-ends';
 import type { Storage } from '#kit/storage';
 import type * as RawApi from '#labs/lab1/raw-api';
 
@@ -71,7 +72,7 @@ const ANSWERS_ENTRIES: Clause = {
 export const RAW_API: Contracts<typeof RawApi> = {
   rawGet(call, storage, request) {
     const slot = { cf: request.cf || DEFAULT_COLUMN_FAMILY, key: copyBytes(request.key) };
-    const given = (): string => describeGiven(request.cf, `the key ${printBytes(slot.key)}`);
+    const given = (): string => describeGiven(request.cf, `the key ${printEnds(slot.key)}`);
     const hasReadEnough = (): boolean =>
       observed.gets.some(({ cf, key }) => equalValues({ cf, key }, slot)) ||
       hasRead(1, entriesFrom(observed.iterations, slot.cf, slot.key));
@@ -104,7 +105,7 @@ export const RAW_API: Contracts<typeof RawApi> = {
   },
   rawScan(call, storage, { cf: named, startKey, limit }) {
     const [cf, start] = [named || DEFAULT_COLUMN_FAMILY, copyBytes(startKey)];
-    const given = (): string => describeGiven(named, `the start key ${printBytes(start)} with the limit ${limit}`);
+    const given = (): string => describeGiven(named, `the start key ${printEnds(start)} with the limit ${limit}`);
     const hasReadEnough = (): boolean =>
       observed.iterations.length > 0 && hasRead(limit, entriesFrom(observed.iterations, cf, start));
     const observed = new ObservedStorage(call, storage, { given, cf, afterError: {}, hasReadEnough });
@@ -137,7 +138,7 @@ function describeGiven(cf: string, rest: string): string {
 
 function writes(call: Call<{ error: string }>, storage: Storage, requested: WriteOperation): void {
   const operation = { ...requested, cf: requested.cf || DEFAULT_COLUMN_FAMILY };
-  const given = (): string => describeGiven(requested.cf, `the key ${printBytes(requested.key)}`);
+  const given = (): string => describeGiven(requested.cf, `the key ${printEnds(requested.key)}`);
   const refusals = refusalsOf([operation]);
   const observed = new ObservedStorage(call, storage, {
     given,

@@ -3,11 +3,12 @@ import { type Breach, blame } from '#grader/diagnosis/contracts/breach';
 import type { Call, Clause, Effect } from '#grader/diagnosis/contracts/contract';
 import { equalValues } from '#harness/checkers/difference';
 import type { SimulatedDisk } from '#harness/simulation/disk/disk';
-import { compareBytes, copyBytes, printBytes } from '#kit/bytes';
+import { compareBytes, copyBytes } from '#kit/bytes';
 import { COLUMN_FAMILIES } from '#kit/column-family';
 import type { IteratorRange, KeyValue } from '#kit/engine';
 import type { MemTree, MemTreeCursor } from '#kit/engines/mem-tree';
 import type { ErrorCode } from '#kit/errors';
+import { printEnds } from '#kit/print-ends';
 import type { StorageIterator, StorageReader } from '#kit/storage';
 
 import { type Slot, describeBatch, hasCode, isFamily, showError, showSlot } from './operations';
@@ -196,5 +197,5 @@ function clauseFor({ mustFail, batch, original }: StorageWrite): Clause {
 }
 
 function showRange({ start, end }: IteratorRange): string {
-  return `the range from ${start ? printBytes(start) : 'the start'} to ${end ? printBytes(end) : 'the end'}`;
+  return `the range from ${start ? printEnds(start) : 'the start'} to ${end ? printEnds(end) : 'the end'}`;
 }

@@ -5,10 +5,10 @@ import { checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { CallResult } from '#cluster/client/store-connection';
 import { assert } from '#kit/assert';
-import { printBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
 import { type Data, SimulatedRawClient, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
 import type { RawStore } from '#grader/parts/scenarios/store/raw-store';
+import { printEnds } from '#kit/print-ends';
 
 import { startedNode } from './padded-store';
 
@@ -52,7 +52,7 @@ export class AnsweredClient {
     const value = await this.get(key, cf);
     const expectedBytes = expected === undefined ? undefined : dataBytes(expected);
     checkBytes(value ?? undefined, expectedBytes, property, this.writes.describeGet(dataBytes(key), cf), () => ({
-      key: printBytes(dataBytes(key)),
+      key: printEnds(dataBytes(key)),
       rejects: 'answer',
       unsafe: true,
     }));
@@ -71,7 +71,7 @@ export class AnsweredClient {
   ): Promise<void> {
     const entries = await this.scan(start, limit, cf);
     const expectedEntries = expected.map(([key, value]) => ({ key: dataBytes(key), value: dataBytes(value) }));
-    const where = `scan ${cf === '' ? '' : `${cf} `}from ${printBytes(dataBytes(start))}, limit ${limit}`;
+    const where = `scan ${cf === '' ? '' : `${cf} `}from ${printEnds(dataBytes(start))}, limit ${limit}`;
     checkScan(entries, expectedEntries, property, where);
   }
 }

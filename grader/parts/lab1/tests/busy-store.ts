@@ -13,10 +13,11 @@ import { check, checkBytes, checkEqual, checkRefused } from '#harness/scenario/c
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { EMPTY_BYTES, compareBytes, printBytes } from '#kit/bytes';
+import { EMPTY_BYTES, compareBytes } from '#kit/bytes';
 import type { EngineIterator, KeyValue } from '#kit/engine';
 import { MemEngine } from '#kit/engines/mem-engine';
 import { MAX_KEY_BYTES } from '#kit/limits';
+import { printEnds } from '#kit/print-ends';
 
 import { checkRejected, expectErrorResponse, put } from './expect-error';
 
@@ -71,7 +72,7 @@ class BusyStore {
       const [key, value] = [entry.key.slice(), entry.value.slice()];
       const writing = deleted.has(entry) ? node.rawDelete({ key, cf }) : node.rawPut({ key, value, cf });
       for (const bytes of [key, value]) bytes.fill(0x21);
-      checkDone(await writing, `a write of ${printBytes(entry.key)}, ${when}`);
+      checkDone(await writing, `a write of ${printEnds(entry.key)}, ${when}`);
     });
     const refused = (code: string, what: string, send: () => Promise<{ error: string }>): Promise<void> =>
       expectErrorResponse(code, `${what}, ${when}`, send, context.overlooked);
@@ -145,7 +146,7 @@ class BusyStore {
   }
 
   private async expectGet(key: Uint8Array, expected: Uint8Array | undefined, when: string): Promise<void> {
-    const what = `get ${this.cf}/${printBytes(key)}, ${when}`;
+    const what = `get ${this.cf}/${printEnds(key)}, ${when}`;
     const response = await this.node.rawGet({ key, cf: this.cf });
     checkDone(response, what);
     checkBytes(valueIn(response, what), expected, 'last put', what, alwaysUnsafe);
@@ -158,7 +159,7 @@ class BusyStore {
     expected: readonly KeyValue[],
     when: string,
   ): Promise<void> {
-    const what = `scan ${this.cf}/${printBytes(start)}, limit ${limit}, ${when}`;
+    const what = `scan ${this.cf}/${printEnds(start)}, limit ${limit}, ${when}`;
     const response = await this.node.rawScan({ startKey: start, limit, cf: this.cf });
     checkDone(response, what);
     checkScan(entriesIn(response, what), expected, 'scan', what);

@@ -7,11 +7,12 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import type { Property } from '#harness/verdict/property';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
-import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
+import { bytesOf, equalBytes } from '#kit/bytes';
 import { COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteBatch } from '#kit/engine';
 import { SimulatedRawClient } from '#grader/parts/scenarios/store/simulated-raw-client';
 import type { RawStore } from '#grader/parts/scenarios/store/raw-store';
+import { printEnds } from '#kit/print-ends';
 
 import { paddedStore } from './padded-store';
 
@@ -218,7 +219,7 @@ async function expectOneRound(store: RawStore, client: SimulatedClient): Promise
   const message = (): string => {
     const found = values.map((value) => printValue(value));
     [found[0], found[other]] = printBoth(values[0], values[other], printValue);
-    const places = PLACES.map(({ cf, key }, i) => `${cf}/${printBytes(key)} holds ${found[i]}`);
+    const places = PLACES.map(({ cf, key }, i) => `${cf}/${printEnds(key)} holds ${found[i]}`);
     return (
       'Expected the same value in all places, because each batch writes all of them; ' +
       `one reader found part of a batch: ${places.join(', ')}.`

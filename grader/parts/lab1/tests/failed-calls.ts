@@ -7,9 +7,10 @@ import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { printObject } from '#harness/scenario/print-object';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { bytesOf, printBytes } from '#kit/bytes';
+import { bytesOf } from '#kit/bytes';
 import type { Engine } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
+import { printEnds } from '#kit/print-ends';
 import type { Storage } from '#kit/storage';
 
 import { PROPERTY, expectError } from './expect-error';
@@ -133,7 +134,7 @@ export async function failsOneOfManyWrites(context: ScenarioContext, failing: nu
   const responses = await Promise.all(puts.map((entry) => node.rawPut({ ...entry, cf: 'default' })));
   for (const { key, value } of puts.filter((_, i) => responses[i]!.error === '')) {
     const response = await node.rawGet({ key, cf: 'default' });
-    const what = `get ${printBytes(key)}, whose put was acknowledged while write ${failing} of the engine failed`;
+    const what = `get ${printEnds(key)}, whose put was acknowledged while write ${failing} of the engine failed`;
     if (response.error === '') checkBytes(valueIn(response, what), value, PROPERTY, what, alwaysUnsafe);
   }
 }

@@ -3,6 +3,7 @@ import { check } from '#harness/scenario/check';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf, equalBytes, printBytes } from '#kit/bytes';
 import type { KeyValue, WriteBatch, WriteOperation } from '#kit/engine';
+import { printEnds } from '#kit/print-ends';
 import type { Storage } from '#kit/storage';
 
 import { AnsweredClient } from './answered-client';
@@ -100,5 +101,5 @@ function checkOneSnapshot(entries: readonly KeyValue[]): void {
 }
 
 function printPair({ key, value }: KeyValue): string {
-  return `${printBytes(key)}: ${printBytes(value)}`;
+  return `${printEnds(key)}: ${printBytes(value)}`;
 }

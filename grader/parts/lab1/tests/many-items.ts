@@ -18,11 +18,12 @@ import { check, checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, among, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { EMPTY_BYTES, bytesOf, compareBytes, equalBytes, printBytes } from '#kit/bytes';
+import { EMPTY_BYTES, bytesOf, compareBytes, equalBytes } from '#kit/bytes';
 import type { Engine, KeyValue, WriteOperation } from '#kit/engine';
 import { MemEngine } from '#kit/engines/mem-engine';
 import { MemTree } from '#kit/engines/mem-tree';
 import { MAX_BATCH_BYTES, MAX_KEY_BYTES } from '#kit/limits';
+import { printEnds } from '#kit/print-ends';
 import type { RawPutResponse } from '#kit/wire/kvrpc';
 import { quantity } from '#kit/quantity';
 
@@ -207,7 +208,7 @@ async function answersMany(context: ScenarioContext, count: number): Promise<voi
   await writeAll(engine, entries, 'a put', (entry) => node.rawPut({ ...entry, cf: '' }));
   const responses = await Promise.all(entries.map(({ key }) => node.rawGet({ key, cf: '' })));
   for (const [i, { key, value }] of entries.entries()) {
-    const what = `get ${printBytes(key)}, ${among}`;
+    const what = `get ${printEnds(key)}, ${among}`;
     checkDone(responses[i], what);
     checkBytes(valueIn(responses[i]!, what), value, 'last put', what, alwaysUnsafe);
   }

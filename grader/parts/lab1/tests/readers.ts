@@ -11,6 +11,7 @@ import { quantity } from '#kit/quantity';
 import type { EngineIterator, EngineSnapshot, KeyValue } from '#kit/engine';
 import { type RawStore, tracedNode } from '#grader/parts/scenarios/store/raw-store';
 import { checkDone, entriesIn, valueIn } from '#grader/parts/scenarios/store/simulated-raw-client';
+import { printEnds } from '#kit/print-ends';
 
 import { answeredClient } from './answered-client';
 import { expectErrorResponse } from './expect-error';
@@ -266,7 +267,7 @@ class Texts {
     const entry = await iterator.next();
     const wanted = key === undefined ? undefined : { key: this.key(key), value: this.value(value!) };
     checkSame(entry && { key: entry.key, value: entry.value }, wanted, PROPERTY, {
-      print: (each) => (each === undefined ? 'the end' : `${printBytes(each.key)}: ${printBytes(each.value)}`),
+      print: (each) => (each === undefined ? 'the end' : `${printEnds(each.key)}: ${printBytes(each.value)}`),
       message: (expected, found) =>
         `the next entry of an iterator that was opened before the last writes: expected ${expected}, found ${found}.`,
       about: alwaysUnsafe,

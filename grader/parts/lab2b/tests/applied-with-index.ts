@@ -6,7 +6,7 @@ import { paper } from '#grader/parts/scenarios/references';
 import { equalValues } from '#harness/checkers/difference';
 import { check, checkBytes, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { bytesOf, printBytes } from '#kit/bytes';
+import { bytesOf } from '#kit/bytes';
 import type { EngineSnapshot, WriteOperation } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';
 import { encodeCommand } from '#kit/store/command';
@@ -19,6 +19,7 @@ import { ScriptedStore, onNewStore } from '#grader/parts/scenarios/store/scripte
 import { hasHarmfulData, printDatum, readData, readRegion } from '#grader/parts/scenarios/store/read-disk';
 import { SCRIPTED_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 import { alwaysUnsafe } from '#harness/verdict/cause';
+import { printEnds } from '#kit/print-ends';
 
 import { applyAdminEntries } from './admin-entries';
 import { appliesExtremeKeys, decidesDistantNumbers } from './extreme-values';
@@ -138,7 +139,7 @@ async function appliesAnyBytes(context: ScenarioContext): Promise<void> {
         store.disk.tree.get(cf, key),
         expected.get(cf, key),
         APPLIED_STATE,
-        `${what}. The disk at ${cf}/${printBytes(key)}`,
+        `${what}. The disk at ${cf}/${printEnds(key)}`,
         alwaysUnsafe,
       );
   }

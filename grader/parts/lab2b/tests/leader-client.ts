@@ -7,10 +7,11 @@ import { unexpectedError } from '#harness/verdict/cause';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { KvStore, StoreGroup } from '#harness/scenario/store/store-group';
 import type { SimulatedClient } from '#harness/simulation/simulated-client';
-import { bytesOf, printBytes } from '#kit/bytes';
+import { bytesOf } from '#kit/bytes';
 import type { RegionError } from '#kit/wire/error';
 import { HEALED_WITHIN_MS, waitUntil } from '#grader/parts/scenarios/store/simulate-cluster';
 import { printRawRequest, rawRequestIn, requestFacts } from '#harness/trace/print-request';
+import { printEnds } from '#kit/print-ends';
 
 const PROPERTY = 'requests';
 const RETRY_MS = 20;
@@ -40,7 +41,7 @@ export class LeaderClient {
     const whole = { ...request, context: { regionId: region.id, regionEpoch: region.regionEpoch, peer, term: 0 } };
     const send = (): Promise<CallResult<unknown>> => this.client.ask(store, method, method, whole as never, Infinity);
     const outcome = await this.client.operation(method, send, store.actor, {
-      what: () => printRawRequest(rawRequestIn({ method, request })),
+      what: () => printRawRequest(rawRequestIn({ method, request }), printEnds),
       request: () => requestFacts({ method, request }),
       method,
     });
@@ -68,7 +69,7 @@ export class LeaderClient {
       expectedBytes,
       PROPERTY,
       this.writes.describeGet(bytesOf(key), cf),
-      () => ({ key: printBytes(bytesOf(key)), rejects: 'answer', unsafe: true }),
+      () => ({ key: printEnds(bytesOf(key)), rejects: 'answer', unsafe: true }),
     );
   }
 

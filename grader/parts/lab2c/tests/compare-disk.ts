@@ -1,8 +1,8 @@
 import { readData } from '#grader/parts/scenarios/store/read-disk';
 import { equalValues } from '#harness/checkers/difference';
 import { printValue } from '#harness/scenario/check';
-import { printBytes } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
+import { printEnds } from '#kit/print-ends';
 
 import { RECORD_ITEMS, readRecords } from './peer-records';
 
@@ -34,7 +34,7 @@ export function compareDisk(disk: MemTree, before: MemTree, after: MemTree): Dis
   const allKeys = before.apply([after, disk].flatMap(readData).map((datum) => ({ type: 'put', ...datum })));
   for (const { cf, key } of readData(allKeys)) {
     const values = trees.map((tree) => tree.get(cf, key));
-    compare(values, `${cf}/${printBytes(key)} = ${printValue(values[0])}`);
+    compare(values, `${cf}/${printEnds(key)} = ${printValue(values[0])}`);
   }
   return comparison;
 }

@@ -10,9 +10,10 @@ import type { Position } from '#grader/parts/lab2a/tests/log-settings';
 import { checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { NodeCode } from '#harness/scenario/node-code';
-import { EMPTY_BYTES, bytesOf, concatBytes, printBytes } from '#kit/bytes';
+import { EMPTY_BYTES, bytesOf, concatBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteOperation } from '#kit/engine';
+import { printEnds } from '#kit/print-ends';
 import { quantity } from '#kit/quantity';
 import { makeEntry } from '#kit/raft/message';
 import { contains } from '#kit/store/key-range';
@@ -133,8 +134,8 @@ export async function installsExtremeKeys(context: ScenarioContext, code: NodeCo
         inside.filter((_, i) => i % 2 === parity),
         'new',
       );
-      const end = endKey.length === 0 ? 'without an end' : `to ${printBytes(endKey)}`;
-      const what = `A snapshot was installed in a region with the keys from ${printBytes(startKey)} ${end}`;
+      const end = endKey.length === 0 ? 'without an end' : `to ${printEnds(endKey)}`;
+      const what = `A snapshot was installed in a region with the keys from ${printEnds(startKey)} ${end}`;
       const loaded = await load(code.fresh(), { region, length: 1, data: inAll(keys, 'old') });
       const outside = keys.filter((key) => !inside.includes(key));
       checkData(

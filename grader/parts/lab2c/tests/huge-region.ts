@@ -7,11 +7,12 @@ import { check, checkBytes } from '#harness/scenario/check';
 import type { NodeCode } from '#harness/scenario/node-code';
 import { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { EMPTY_BYTES, compareBytes, concatBytes, equalBytes, printBytes } from '#kit/bytes';
+import { EMPTY_BYTES, compareBytes, concatBytes, equalBytes } from '#kit/bytes';
 import type { IteratorRange, WriteOperation } from '#kit/engine';
 import { CheckedEngine } from '#kit/engines/checked-engine';
 import type { BackendCursor, BackendView } from '#kit/engines/engine-backend';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
+import { printEnds } from '#kit/print-ends';
 import { encodeSnapshotEntries, encodeSnapshotRegion } from '#kit/store/snapshot-data';
 
 import { engineWith, loadPeer } from './load-peer';
@@ -65,7 +66,7 @@ async function install(code: NodeCode, { oldKeys, newKeys }: { oldKeys: number; 
     // The old value stays if the batch does not change the key.
     const last = operations.findLast((operation) => equalBytes(operation.key, key)) ?? { value: EMPTY_BYTES };
     const found = 'value' in last ? last.value : undefined;
-    checkBytes(found, value, PROPERTY, `${what}. The value of ${printBytes(key)} after the batch`, alwaysUnsafe);
+    checkBytes(found, value, PROPERTY, `${what}. The value of ${printEnds(key)} after the batch`, alwaysUnsafe);
   }
   const others = batch.filter(({ cf }) => cf !== CF);
   for (const cf of OTHER_FAMILIES)
@@ -74,8 +75,7 @@ async function install(code: NodeCode, { oldKeys, newKeys }: { oldKeys: number; 
       check(
         others.findLast((operation) => operation.cf === cf && equalBytes(operation.key, key))?.type === 'delete',
         PROPERTY,
-        () =>
-          `${what}. It has no key in the family "${cf}". Expected a delete of ${printBytes(key)} there, found none.`,
+        () => `${what}. It has no key in the family "${cf}". Expected a delete of ${printEnds(key)} there, found none.`,
         alwaysUnsafe,
       );
     }

@@ -8,11 +8,12 @@ import type { SubjectNotes } from '#harness/scenario/subject-notes';
 import { describePeer } from '#harness/scenario/store/describe-peer';
 import type { ModuleScope } from '#harness/simulation/code-source';
 import type { EngineSnapshot, WriteOperation } from '#kit/engine';
-import { bytesOf, printBytes } from '#kit/bytes';
+import { bytesOf } from '#kit/bytes';
 import { LOG_PADDING } from '#grader/parts/scenarios/store/padded-writes';
 import type { RecordedEngine } from '#grader/parts/scenarios/store/recorded-engine';
 import { readEngine } from '#grader/parts/scenarios/store/read-disk';
 import { addsToBatch } from '#harness/trace/record-facts';
+import { printEnds } from '#kit/print-ends';
 import { quantity } from '#kit/quantity';
 
 import { DELETIONS_MORE, countDeletedEntries, deletesNoEntryAgain } from './counted-deletes';
@@ -175,7 +176,7 @@ export const readersKeepTheirView = gradedTest('lab2c', 'readers-keep-their-view
     await install(context, engine, peer, SNAPSHOTS[0]!, NEW_DATA, code.subject('peer on store 1'));
     const keys = [first, await iterator.next(), await iterator.next()].map((entry) => entry?.key);
     checkSame(keys, ['b', 'c', 'd'].map(bytesOf), 'snapshot', {
-      print: (all) => all.map((key) => (key === undefined ? 'the end' : printBytes(key))).join(),
+      print: (all) => all.map((key) => (key === undefined ? 'the end' : printEnds(key))).join(),
       message: (expected, found) =>
         `An iterator was opened before a snapshot was installed. Expected the keys ${expected}, found ${found}.`,
     });

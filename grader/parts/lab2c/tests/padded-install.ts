@@ -7,9 +7,10 @@ import { checkBytes, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, padding } from '#harness/scenario/padding';
 import { alwaysUnsafe } from '#harness/verdict/cause';
-import { bytesOf, compareBytes, concatBytes, keyId, printBytes } from '#kit/bytes';
+import { bytesOf, compareBytes, concatBytes, keyId } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { WriteOperation } from '#kit/engine';
+import { printEnds } from '#kit/print-ends';
 import { contains } from '#kit/store/key-range';
 import {
   type SnapshotEntry,
@@ -115,6 +116,6 @@ function takeFillers(batch: WriteOperation[], old: SnapshotEntry[], added: Snaps
   }
   for (const { cf, key, expected, found } of all.values()) {
     if (found === expected || (found && expected && equalLargeBytes(found, expected))) continue;
-    checkBytes(found, expected, PROPERTY, `${what}. The disk at ${cf}/${printBytes(key)}`, alwaysUnsafe);
+    checkBytes(found, expected, PROPERTY, `${what}. The disk at ${cf}/${printEnds(key)}`, alwaysUnsafe);
   }
 }

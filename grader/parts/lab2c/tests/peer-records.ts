@@ -22,6 +22,7 @@ import { alwaysUnsafe } from '#harness/verdict/cause';
 import { contains } from '#kit/store/key-range';
 import { rangeOf } from '#kit/store/snapshot-data';
 import { equalValues } from '#harness/checkers/difference';
+import { printEnds } from '#kit/print-ends';
 
 export interface PeerRecords extends Pick<StorePeer, 'raftState' | 'applyState'> {
   readonly region: Region | undefined;
@@ -157,7 +158,7 @@ export function checkData(tree: MemTree, data: readonly DataOnDisk[], what: stri
     );
     checkSame(found, value, INSTALLING, {
       print: (bytes) => printBytes(bytes),
-      message: (wanted, yours) => `${what}. Expected ${cf}/${printBytes(key)}=${wanted}, found ${yours}.`,
+      message: (wanted, yours) => `${what}. Expected ${cf}/${printEnds(key)}=${wanted}, found ${yours}.`,
       about: alwaysUnsafe,
     });
   }

@@ -12,7 +12,8 @@ import { regionRecord } from '#grader/parts/lab3b/tests/expectations';
 import { has } from '#grader/parts/lab3b/tests/region-model';
 import { halvesOf, leftFirst } from '#grader/parts/lab3b/tests/split-records';
 import { equalValues } from '#harness/checkers/difference';
-import { equalBytes, printBytes } from '#kit/bytes';
+import { equalBytes } from '#kit/bytes';
+import { printEnds } from '#kit/print-ends';
 import { type InitialPeer, initialLog } from '#kit/store/initial-peer';
 import { RAFT_COLUMN_FAMILY, applyStateKey, raftStateKey, regionStateKey } from '#kit/store/layout';
 import { decodeApplyState, decodeRaftState } from '#kit/store/records';
@@ -136,7 +137,7 @@ export const SPLIT: Contracts<typeof Split> = {
     const [tombstone, stored] = [peer.tombstoneOf(right), peer.hardStateOf(right.id)];
     call.given(
       () =>
-        `Peer ${self.id} splits ${showRegion(before)} at ${printBytes(request.splitKey)}. The right half is region ` +
+        `Peer ${self.id} splits ${showRegion(before)} at ${printEnds(request.splitKey)}. The right half is region ` +
         `${right.id}, with the new peer ids ${showList(request.newPeerIds)}.${showPast(tombstone, stored)}`,
     );
     const done = new Applying(call, peer, batch);

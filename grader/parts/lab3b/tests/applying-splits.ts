@@ -6,8 +6,9 @@ import { EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { check, checkEqual } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, PADDING, padding } from '#harness/scenario/padding';
-import { bytesOf, concatBytes, printBytes } from '#kit/bytes';
+import { bytesOf, concatBytes } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
+import { printEnds } from '#kit/print-ends';
 import { quantity } from '#kit/quantity';
 import { encodeCommand } from '#kit/store/command';
 import { decodeRaftState } from '#kit/store/records';
@@ -126,7 +127,7 @@ async function manyChanges(context: ScenarioContext): Promise<void> {
 async function expectSplit(store: RegionStore, region: Region, request: AdminRequest): Promise<void> {
   const peer = await store.variedPeer(region);
   const [left, right] = halvesOf(region, request.split!);
-  const what = `A region was split at ${printBytes(right.startKey)} into regions ${left.id} and ${right.id}`;
+  const what = `A region was split at ${printEnds(right.startKey)} into regions ${left.id} and ${right.id}`;
   const { batch, tree, response, finish } = store.apply(peer, request);
   expectHosted(peer.region, left, PROPERTY, `${what}. The region of the peer, which is the left half`);
   expectHosted(

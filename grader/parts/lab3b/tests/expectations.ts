@@ -13,6 +13,7 @@ import { decodeRegionState } from '#kit/store/records';
 import type { Peer, Region } from '#kit/wire/meta';
 import { withSubject } from '#harness/verdict/subject';
 import { isHarmfulRegion } from '#harness/checkers/store/harm';
+import { printEnds } from '#kit/print-ends';
 import { quantity } from '#kit/quantity';
 
 import type { FakeRegionPeer } from './fake-region-peer';
@@ -142,7 +143,7 @@ export function expectRecords(batch: WriteBatch, expected: readonly string[], pr
   const regionIds = new Set(expected.map((name) => name.split(' ').at(-1)));
   const names = batch.flatMap(({ type, cf, key }) => {
     const record = cf === RAFT_COLUMN_FAMILY ? parseRecordKey(key) : undefined;
-    if (record === undefined) return [`${type} of ${cf}/${printBytes(key)}`];
+    if (record === undefined) return [`${type} of ${cf}/${printEnds(key)}`];
     return type === 'delete' && regionIds.has(`${record.regionId}`)
       ? []
       : [`${record.kind} of region ${record.regionId}`];

@@ -14,8 +14,9 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import { PADDING, above, among, padding } from '#harness/scenario/padding';
 import { frozen } from '#harness/simulation/own-data';
 import { withArticle } from '#harness/verdict/with-article';
-import { bytesOf, compareBytes, equalBytes, printBytes } from '#kit/bytes';
+import { bytesOf, compareBytes, equalBytes } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
+import { printEnds } from '#kit/print-ends';
 import { quantity } from '#kit/quantity';
 import type { Region } from '#kit/wire/meta';
 import type { RaftCmdRequest } from '#kit/wire/raft-command';
@@ -160,7 +161,7 @@ async function mixedRequests(context: ScenarioContext): Promise<void> {
 
 function expectBatch(store: RegionStore, region: Region, batch: readonly WriteOperation[]): void {
   const outside = batch.map(({ key }) => key).filter((key) => !has(region, key));
-  const requests = batch.map(({ type, key }) => `${type} ${printBytes(key)}`).join(', ');
+  const requests = batch.map(({ type, key }) => `${type} ${printEnds(key)}`).join(', ');
   const what = `command with these requests, in this order: ${requests}`;
   if (outside.length === 0) expectInside(store, region, undefined, what, writeFor(region, ...batch));
   else expectRefused(store, region, outside, describe(region, undefined, what), writeFor(region, ...batch));
@@ -185,7 +186,7 @@ async function amongManyKeys(context: ScenarioContext): Promise<void> {
     [putOperation('m', '1'), 'behind'],
   ] as const) {
     const requests = among(writeFor(region, operation).requests, valid.requests, place);
-    const what = `${operation.type} of ${printBytes(operation.key)}, with ${inside} ${place} it`;
+    const what = `${operation.type} of ${printEnds(operation.key)}, with ${inside} ${place} it`;
     expectRefused(store, region, [operation.key], describe(region, undefined, what), { ...valid, requests });
   }
   // The first key of a region is inside, also if the region has no start or no end.
@@ -305,7 +306,7 @@ function expectRefused(
   checkBytes(key, expected, PROPERTY, `${described}. The key in KeyNotInRegion, which is any key outside the region`);
   const { regionId: id, startKey, endKey } = refused.keyNotInRegion;
   checkSame({ id, startKey, endKey }, { id: region.id, startKey: region.startKey, endKey: region.endKey }, PROPERTY, {
-    print: (named) => `region ${named.id} from ${printBytes(named.startKey)} to ${printBytes(named.endKey)}`,
+    print: (named) => `region ${named.id} from ${printEnds(named.startKey)} to ${printEnds(named.endKey)}`,
     message: (wanted, found) => `${described}. Expected KeyNotInRegion with ${wanted}, found ${found}.`,
   });
 }

@@ -7,6 +7,7 @@ import { check, checkBytes } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { PADDING } from '#harness/scenario/padding';
 import { printBytes } from '#kit/bytes';
+import { printEnds } from '#kit/print-ends';
 import { quantity } from '#kit/quantity';
 import { decodeCommand, encodeCommand } from '#kit/store/command';
 import { EntryType } from '#kit/wire/raft';
@@ -110,7 +111,7 @@ async function atStartKey(context: ScenarioContext): Promise<void> {
     const store = await RegionStore.start(context);
     const region = makeRegion({ start, end: typeof start === 'string' ? 'm' : '' });
     const peer = await store.variedPeer(store.values.region(region));
-    const what = `A split at ${printBytes(peer.region.startKey)}, the start key of the region`;
+    const what = `A split at ${printEnds(peer.region.startKey)}, the start key of the region`;
     const callback = store.proposeSplit(peer, store.variedCommand(peer, splitAt(start, 8)), what, PROPERTY);
     callback.expectAdminRefused('the left half would be empty');
     expectNothingProposed(peer, 0, PROPERTY, what);

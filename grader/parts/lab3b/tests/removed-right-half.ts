@@ -2,13 +2,13 @@ import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { plainRegion } from '#grader/parts/scenarios/describe';
 import { extremeTriples } from '#grader/parts/scenarios/regions/extreme-bounds';
 import { ALL_FIELDS } from '#grader/parts/scenarios/settings';
-import { printBytes } from '#kit/bytes';
 import { check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { NO_KEYS, peerOnStore } from '#kit/store/region';
 import type { Peer, Region } from '#kit/wire/meta';
 import type { AdminRequest } from '#kit/wire/raft-command';
 import { keepsRightHalf } from '#harness/checkers/store/harm';
+import { printEnds } from '#kit/print-ends';
 import { overlaps } from '#kit/store/key-range';
 import { rangeOf } from '#kit/store/snapshot-data';
 
@@ -133,7 +133,7 @@ function expectTombstone(found: Region, removal: Removal, what: string): void {
   const expected = { ...right, regionEpoch: known.regionEpoch, peers: [] };
   checkSame(plainRegion({ ...found, peers: [] }), expected, PROPERTY, {
     print: ({ startKey, endKey, regionEpoch }) =>
-      `keys from ${printBytes(startKey)} to ${printBytes(endKey)}, confVer ` +
+      `keys from ${printEnds(startKey)} to ${printEnds(endKey)}, confVer ` +
       `${regionEpoch?.confVer}, version ${regionEpoch?.version}`,
     message: (wanted, yours) => `${what}. Expected ${wanted}; found ${yours}.`,
     about: () => ({ unsafe: deletesKeysOfLeftHalf(found, removal) }),

@@ -10,6 +10,7 @@ import { decodeUserKey, decodeVersionKey, lockKey, versionKey } from '#kit/mvcc/
 import { decodeLock, encodeLock } from '#kit/mvcc/lock';
 import type { MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import { type CommittedWrite, decodeWrite, encodeWrite } from '#kit/mvcc/write';
+import { printEnds } from '#kit/print-ends';
 import { printTimestamp } from '#kit/timestamp';
 import type * as Mvcc from '#labs/lab4a/mvcc';
 
@@ -129,7 +130,7 @@ export const MVCC: Contracts<typeof Mvcc> = {
 };
 
 export function describeCall({ startTimestamp }: MvccTransaction, key: Uint8Array): string {
-  return `It got ${printBytes(key)} in transaction ${printTimestamp(startTimestamp)}.`;
+  return `It got ${printEnds(key)} in transaction ${printTimestamp(startTimestamp)}.`;
 }
 
 /** For each object that a call has returned: what it had to be then. */
@@ -189,7 +190,7 @@ function resultsFrom(tree: MemTree, key: Uint8Array, entry: ReadEntry): object[]
 }
 
 function showForeign(key: Uint8Array, entry: ReadEntry): Values[string] {
-  const [own, other] = printBoth(key, decodeUserKey(entry.key), printBytes);
+  const [own, other] = printBoth(key, decodeUserKey(entry.key), printEnds);
   return [`one of ${own}, or none`, `(${showStoredValue(entry.cf, entry.value)}) of ${other}`];
 }
 
@@ -254,7 +255,7 @@ function showValues(cf: string, expected: Uint8Array | undefined, yours: Uint8Ar
 
 /** `lock of "k"`, `write of "k" at 7`, `value of "k" by transaction 5`. */
 export function showStoredKey(cf: string, key: Uint8Array): string {
-  return describeMvccKey(cf, key) ?? `the bytes ${printBytes(key)}`;
+  return describeMvccKey(cf, key) ?? `the bytes ${printEnds(key)}`;
 }
 
 /** @throws TypeKVError `InvalidArgument` if the bytes do not have the format of the column family */

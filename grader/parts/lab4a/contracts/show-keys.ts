@@ -1,9 +1,9 @@
 /** Prints the locks and records of user keys for the messages of contracts. */
 import { showList } from '#grader/diagnosis/contracts/values';
-import { printBytes } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
 import type { Lock } from '#kit/mvcc/lock';
 import { type CommittedWrite, type Write, WriteKind } from '#kit/mvcc/write';
+import { printEnds } from '#kit/print-ends';
 import { printTimestamp } from '#kit/timestamp';
 
 import { lockIn, recordsIn } from './stored-keys';
@@ -12,7 +12,7 @@ import { lockIn, recordsIn } from './stored-keys';
 export function describeKey(tree: MemTree, key: Uint8Array): string {
   const lock = lockIn(tree, key);
   const records = recordsIn(tree, key);
-  return `${printBytes(key)} has ${describeLock(lock)} and ${describeRecords(records)}.`;
+  return `${printEnds(key)} has ${describeLock(lock)} and ${describeRecords(records)}.`;
 }
 
 function describeLock(lock: Lock | undefined): string {
@@ -36,5 +36,5 @@ export function showRecord(record: CommittedWrite): string {
 }
 
 export function showLock(lock: Lock): string {
-  return `${showWrite(lock)}, primary ${printBytes(lock.primary)}, TTL ${lock.ttlMs}`;
+  return `${showWrite(lock)}, primary ${printEnds(lock.primary)}, TTL ${lock.ttlMs}`;
 }

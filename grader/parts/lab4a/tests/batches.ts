@@ -5,7 +5,7 @@ import { EXTREME_KEYS } from '#grader/parts/scenarios/settings';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { PADDING, paddingUpTo } from '#harness/scenario/padding';
-import { bytesOf, printBytes } from '#kit/bytes';
+import { bytesOf } from '#kit/bytes';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import { MAX_TIMESTAMP, lockKey } from '#kit/mvcc/keys';
 import type { Lock } from '#kit/mvcc/lock';
@@ -22,6 +22,7 @@ import {
   unlocked,
 } from '#grader/parts/scenarios/mvcc/records';
 import { DATA_SETTINGS, RunData } from '#grader/parts/scenarios/mvcc/settings';
+import { printEnds } from '#kit/print-ends';
 import { quantity } from '#kit/quantity';
 
 import { expectBatch } from './expect-batch';
@@ -165,7 +166,7 @@ function writesAnyBytes(context: ScenarioContext, region: MvccRegion): void {
     const scripted = new ScriptedTransaction(region, start);
     const { functions, transaction } = scripted;
     const expectAdded = (name: string, expected: WriteOperation): void => {
-      const call = `${name} ${printBytes(key)} in transaction ${start}`;
+      const call = `${name} ${printEnds(key)} in transaction ${start}`;
       const batch = transaction.batch.splice(0);
       expectBatch(batch, [expected], 'records on disk', `${call}, with an empty batch`);
       added.push({ call, batch, expected });

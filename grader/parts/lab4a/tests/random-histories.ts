@@ -10,7 +10,7 @@ import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
-import { EMPTY_BYTES, bytesOf, printBytes } from '#kit/bytes';
+import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { MAX_TIMESTAMP } from '#kit/mvcc/keys';
 import { WriteKind } from '#kit/mvcc/write';
 import { describeBatch } from '#kit/store/describe-record';
@@ -34,6 +34,7 @@ import {
 import { DATA_SETTINGS, RunData, UNFINISHED_TRANSACTIONS } from '#grader/parts/scenarios/mvcc/settings';
 import { unfinishedTransactions } from '#grader/parts/scenarios/mvcc/unfinished-transactions';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
+import { printEnds } from '#kit/print-ends';
 
 import { expectBatch } from './expect-batch';
 import { ScriptedTransaction } from './scripted-transaction';
@@ -183,7 +184,7 @@ function expectWrites({ functions, transaction }: ScriptedTransaction, model: Re
     unlocked(key),
     rolledBack(key, start),
   ];
-  const when = `After reading ${printBytes(key)}, the transaction has locked it and rolled it back`;
+  const when = `After reading ${printEnds(key)}, the transaction has locked it and rolled it back`;
   expectBatch(batch.splice(0), expected, 'batch of a request', when);
 }
 

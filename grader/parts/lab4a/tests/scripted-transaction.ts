@@ -30,6 +30,7 @@ import type { MemTree } from '#kit/engines/mem-tree';
 import { decodeVersionKey, versionRange } from '#kit/mvcc/keys';
 import type { Modules } from '#harness/simulation/modules';
 import { type CallNote, returns } from '#harness/trace/facts';
+import { printEnds } from '#kit/print-ends';
 
 import { hidesConflict, hidesLock, isWrongOutcome, isWrongValue } from './harm';
 
@@ -128,7 +129,7 @@ export class ScriptedTransaction {
           const tree = this.offDisk ? wholeTree(this.offDisk) : this.region.store.disk.tree;
           const records = describeRecordsOf(tree, dataBytes(key)).join('\n') || 'nothing';
           const call =
-            `${name} ${printBytes(dataBytes(key))} in transaction ` + printTimestamp(this.transaction.startTimestamp);
+            `${name} ${printEnds(dataBytes(key))} in transaction ` + printTimestamp(this.transaction.startTimestamp);
           const when = this.fault === undefined ? '' : `, ${this.fault.describe()}`;
           const orError = this.fault?.failed === undefined ? '' : 'the error of the disk, or ';
           return (
@@ -136,7 +137,7 @@ export class ScriptedTransaction {
             `${this.padding.length > 0 ? 'Besides padding, the' : 'The'} region has of this key:\n${indented(records)}`
           );
         },
-        () => ({ key: printBytes(dataBytes(key)), comparison: compareValues(...texts(), name), unsafe: isUnsafe() }),
+        () => ({ key: printEnds(dataBytes(key)), comparison: compareValues(...texts(), name), unsafe: isUnsafe() }),
       );
     checkResult('');
     this.rechecks.push(() => checkResult(' The result was right at first, but a later call has changed it.'));
@@ -210,11 +211,11 @@ function printFound<Found>(found: Found | undefined, describe: (found: Found) =>
 }
 
 function reads(method: string, key: Uint8Array): CallNote {
-  return { what: `${method} ${printBytes(key)}`, request: { keys: [printBytes(key)], isRead: true } };
+  return { what: `${method} ${printEnds(key)}`, request: { keys: [printEnds(key)], isRead: true } };
 }
 
 function changes(method: string, key: Uint8Array, ...more: string[]): CallNote {
-  return { what: `${method} ${[printBytes(key), ...more].join(', ')}`, request: { keys: [printBytes(key)] } };
+  return { what: `${method} ${[printEnds(key), ...more].join(', ')}`, request: { keys: [printEnds(key)] } };
 }
 
 const CALLS: MethodTexts<MvccFunctions> = {

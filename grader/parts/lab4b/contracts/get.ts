@@ -8,9 +8,10 @@ import {
   sameFields,
   sameResponse,
 } from '#grader/parts/scenarios/transactions/compare-responses';
-import { EMPTY_BYTES, printBytes } from '#kit/bytes';
+import { EMPTY_BYTES } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { locked } from '#kit/mvcc/key-errors';
+import { printEnds } from '#kit/print-ends';
 import { printTimestamp } from '#kit/timestamp';
 import type { GetResponse, KeyError } from '#kit/wire/kvrpc';
 import type * as Get from '#labs/lab4b/get';
@@ -66,7 +67,7 @@ export function readIn(tree: MemTree, key: Uint8Array, version: bigint): GetResp
 
 export const GET: Contracts<typeof Get> = {
   kvGet(call, store, { key, version }) {
-    const given = (): string => `It reads ${printBytes(key)} at ${printTimestamp(version)}.`;
+    const given = (): string => `It reads ${printEnds(key)} at ${printTimestamp(version)}.`;
     checkRequest(call, store, {
       given,
       maySkipStore: false,

@@ -6,11 +6,12 @@ import { ObservedReads } from '#grader/parts/lab4a/contracts/observed-reads';
 import { showList } from '#grader/diagnosis/contracts/values';
 import { equalValues } from '#harness/checkers/difference';
 import type { PeekedReader } from '#harness/simulation/disk/peek';
-import { keyId, printBytes } from '#kit/bytes';
+import { keyId } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { TypeKVError } from '#kit/errors';
 import { decodeUserKey } from '#kit/mvcc/keys';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+import { printEnds } from '#kit/print-ends';
 
 const HOLDS_LATCHES: Clause = {
   broken: 'wrote a key without holding its latch',
@@ -173,7 +174,7 @@ function findUnlatched(
   const latched = new Set(keys.map(keyId));
   const missing = batch.map(({ key }) => decodeUserKey(key)).find((key) => !latched.has(keyId(key)));
   if (missing === undefined) return undefined;
-  const values = { 'latched keys': [`include ${printBytes(missing)}`, showList(keys)] } as const;
+  const values = { 'latched keys': [`include ${printEnds(missing)}`, showList(keys)] } as const;
   return { clause: HOLDS_LATCHES, given: `${given()} It wrote in a call of \`${effect.method}\`.`, values, effect };
 }
 

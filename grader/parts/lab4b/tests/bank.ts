@@ -6,11 +6,13 @@ import type { TransactionRequests } from '#grader/parts/scenarios/mvcc/transacti
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
-import { alwaysUnsafe } from '#harness/verdict/cause';
+import type { CheckSubject } from '#harness/verdict/subject';
+import { bytesOf } from '#kit/bytes';
 import { describeKeyError } from '#kit/mvcc/describe-requests';
 import { printTimestamp } from '#kit/timestamp';
 import { contradictsDisk } from '#grader/parts/scenarios/transactions/harm';
 import { commitOf, getAt, prewriteOf, put } from '#grader/parts/scenarios/transactions/requests';
+import { printEnds } from '#kit/print-ends';
 
 const WORKLOAD = purpose('transfers');
 const ACCOUNTS = ['alice', 'bob', 'carol'];
@@ -27,14 +29,24 @@ interface Transfer {
   readonly amount: number;
 }
 
+/** A transfer whose prewrite has succeeded. */
+interface DecidedTransfer extends Transfer {
+  readonly start: bigint;
+  readonly commit: bigint;
+  /** The balances that it has read, by account. */
+  readonly read: Readonly<Record<string, number>>;
+}
+
 /**
  * Bank accounts in one region. The clients need no recovery (lab4c): none crashes, so every lock is released by its
  * owner.
  */
 export class Bank {
   private now = 2n;
-  /** The committed transfers. `text` describes a transfer with its effect. */
-  private readonly committed: (Transfer & { readonly text: string })[] = [];
+  /** In the order of their commit timestamps. The last commits may still be in flight. */
+  private readonly decided: DecidedTransfer[] = [];
+  /** Describes each committed transfer with its effect. */
+  private readonly committed: string[] = [];
 
   private constructor(
     private readonly context: ScenarioContext,
@@ -77,6 +89,7 @@ export class Bank {
     const prewritten = await requests.kvPrewrite(prewrite);
     if (prewritten.errors.length > 0) return false;
     const commit = ++this.now;
+    this.decided.push({ ...transfer, start, commit, read: { [from]: before[0], [to]: before[1] } });
     const { error } = await requests.kvCommit(commitOf(start, commit, from, to));
     const text = `transaction ${start}: ${amount} from ${from}, who had ${before[0]}, to ${to}, who had ${before[1]}`;
     check(
@@ -87,9 +100,12 @@ export class Bank {
         'can commit. ' +
         `Found the error ${describeKeyError(error!)}. Another request has replaced its lock.`,
       // The refusal is merely cautious if the transaction still has its locks.
-      () => ({ unsafe: contradictsDisk('kvPrewrite', prewrite, prewritten, this.region.store.disk.tree) }),
+      () => ({
+        transaction: printTimestamp(start),
+        unsafe: contradictsDisk('kvPrewrite', prewrite, prewritten, this.region.store.disk.tree),
+      }),
     );
-    this.committed.push({ ...transfer, text: `${text}; committed at ${commit}` });
+    this.committed.push(`${text}; committed at ${commit}`);
     return true;
   }
 
@@ -117,7 +133,7 @@ export class Bank {
         () =>
           `Expected that all accounts have ${TOTAL} together at ${printTimestamp(timestamp)}, found ${total}: ` +
           `${found}. ${this.history()}`,
-        alwaysUnsafe,
+        () => ({ ...this.firstWrongRead(balances, timestamp), unsafe: true }),
       );
       await this.context.simulation.sleep(PAUSE_MS);
     }
@@ -131,27 +147,46 @@ export class Bank {
 
   /** Checks that the final balances reflect exactly the committed transfers. */
   async checkBalances(): Promise<void> {
-    const balances = await this.balances(this.region.client(), ++this.now);
+    const timestamp = ++this.now;
+    const balances = await this.balances(this.region.client(), timestamp);
     for (const [i, account] of ACCOUNTS.entries()) {
-      const expected = this.committed.reduce(
-        (balance, { from, to, amount }) => balance + (to === account ? amount : 0) - (from === account ? amount : 0),
-        START_BALANCE,
-      );
+      const expected = this.balanceBefore(account, timestamp);
       check(
         balances[i] === expected,
         'write conflicts',
         () =>
           `Expected that ${account} has ${expected} after all transfers, found ${balances[i]}: ` +
           `a transfer was lost. ${this.history()}`,
-        alwaysUnsafe,
+        () => ({ ...this.firstWrongRead(balances, timestamp), unsafe: true }),
       );
     }
+  }
+
+  /** The balance that the transfers with earlier commit timestamps should have left. */
+  private balanceBefore(account: string, timestamp: bigint): number {
+    const change = ({ from, to, amount }: Transfer): number =>
+      (to === account ? amount : 0) - (from === account ? amount : 0);
+    const earlier = this.decided.filter(({ commit }) => commit < timestamp);
+    return earlier.reduce((balance, transfer) => balance + change(transfer), START_BALANCE);
+  }
+
+  /**
+   * Tells the report where the wrong `balances` come from: the first transfer that has built on a wrong balance of such
+   * an account, or else the transaction that has read them at `timestamp`.
+   */
+  private firstWrongRead(balances: readonly number[], timestamp: bigint): CheckSubject {
+    const account = ACCOUNTS.find((name, i) => balances[i] !== this.balanceBefore(name, timestamp))!;
+    const transfer = this.decided.find(
+      ({ read, commit }) =>
+        commit < timestamp && account in read && read[account] !== this.balanceBefore(account, commit),
+    );
+    return { key: printEnds(bytesOf(account)), transaction: printTimestamp(transfer?.start ?? timestamp) };
   }
 
   private history(): string {
     return (
       `Each account had ${START_BALANCE}. The transfers in the order of their commits:\n` +
-      `${indented(this.committed.map(({ text }) => text).join('\n') || 'none')}`
+      `${indented(this.committed.join('\n') || 'none')}`
     );
   }
 }

@@ -7,10 +7,10 @@ import { indented } from '#grader/parts/scenarios/describe';
 import { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
 import { percolator } from '#grader/parts/scenarios/references';
 import { check } from '#harness/scenario/check';
-import { alwaysUnsafe } from '#harness/verdict/cause';
 import { bytesOf } from '#kit/bytes';
 import { lockKey } from '#kit/mvcc/keys';
 import { decodeLock } from '#kit/mvcc/lock';
+import { printTimestamp } from '#kit/timestamp';
 import { prewriteOf, put } from '#grader/parts/scenarios/transactions/requests';
 
 /** The keys of each transaction, by its start timestamp. Each has a key in common with each other one. */
@@ -54,7 +54,7 @@ export const concurrentPrewrites = gradedTest('lab4b', 'concurrent-prewrites', {
             `${who} The response to transaction ${start} had no errors, so expected its lock on "${key}". Found ` +
             `${owner === undefined ? 'no lock' : `the lock of transaction ${owner}, which has replaced it`}. ` +
             `${found()}`,
-          alwaysUnsafe,
+          () => ({ key: `"${key}"`, transaction: printTimestamp(start), unsafe: true }),
         );
       }
     }

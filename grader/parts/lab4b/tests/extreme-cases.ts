@@ -18,9 +18,10 @@ import { committed, lockedBy, storedValue, unlocked } from '#grader/parts/scenar
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { commitOf, getAt, prewriteOf, put } from '#grader/parts/scenarios/transactions/requests';
 import type { ScenarioContext } from '#harness/scenario/context';
-import { bytesOf, printBytes } from '#kit/bytes';
+import { bytesOf } from '#kit/bytes';
 import { locked } from '#kit/mvcc/key-errors';
 import { WriteKind } from '#kit/mvcc/write';
+import { printEnds } from '#kit/print-ends';
 import { GetResponse, Op } from '#kit/wire/kvrpc';
 
 /** Checks the responses only after the last read, so that no read may change the response of an earlier one. */
@@ -35,7 +36,7 @@ export async function readsEveryKey(context: ScenarioContext, changesOf: Changes
     await region.expectResponse(
       'kvGet',
       getAt(COMMIT, key),
-      () => `kvGet ${printBytes(key)} at ${COMMIT}`,
+      () => `kvGet ${printEnds(key)} at ${COMMIT}`,
       () => Promise.resolve(responses[i]),
       {
         response: GetResponse.create(kind === WriteKind.Put ? { value } : { notFound: true }),

@@ -4,7 +4,7 @@ import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
 import { type Progress, findWrongChange, isCommitted, progressOn } from '#grader/parts/lab4b/contracts/changes';
 import { checkRequest } from '#grader/parts/lab4b/contracts/requests';
 import { sameResponse } from '#grader/parts/scenarios/transactions/compare-responses';
-import { printBytes } from '#kit/bytes';
+import { printEnds } from '#kit/print-ends';
 import { decomposeTimestamp, printTimestamp } from '#kit/timestamp';
 import { Action, type CheckTxnStatusResponse } from '#kit/wire/kvrpc';
 import type * as CheckTxnStatus from '#labs/lab4c/check-txn-status';
@@ -68,7 +68,7 @@ const OTHERS_STAY: Clause = {
 export const CHECK_TXN_STATUS: Contracts<typeof CheckTxnStatus> = {
   kvCheckTxnStatus(call, store, { primaryKey: key, lockTs, currentTs }) {
     const given = (): string =>
-      `It checks transaction ${printTimestamp(lockTs)} on ${printBytes(key)} at ${printTimestamp(currentTs)}.`;
+      `It checks transaction ${printTimestamp(lockTs)} on ${printEnds(key)} at ${printTimestamp(currentTs)}.`;
     checkRequest(call, store, {
       given,
       maySkipStore: true,

@@ -14,8 +14,9 @@ import { StoredKey } from '#grader/parts/scenarios/mvcc/stored-key';
 import { pairFields, sameResponse } from '#grader/parts/scenarios/transactions/compare-responses';
 import { describePair } from '#grader/parts/scenarios/transactions/describe-responses';
 import type { PeekedReader } from '#harness/simulation/disk/peek';
-import { compareBytes, printBytes } from '#kit/bytes';
+import { compareBytes } from '#kit/bytes';
 import { nextUserKey } from '#kit/mvcc/keys';
+import { printEnds } from '#kit/print-ends';
 import { printTimestamp } from '#kit/timestamp';
 import type { KvPair, ScanRequest } from '#kit/wire/kvrpc';
 import type * as Scan from '#labs/lab4c/scan';
@@ -61,7 +62,7 @@ const HAS_VALUES: Clause = {
 
 export const SCAN: Contracts<typeof Scan> = {
   kvScan(call, store, { startKey, limit, version }) {
-    const given = (): string => `It scans from ${printBytes(startKey)} at ${printTimestamp(version)}, limit ${limit}.`;
+    const given = (): string => `It scans from ${printEnds(startKey)} at ${printTimestamp(version)}, limit ${limit}.`;
     const isSame = (expected: KvPair | undefined, yours: KvPair | undefined): boolean =>
       expected !== undefined && sameResponse('kvScan', { pairs: [expected] }, { pairs: [yours] }, call.overlooked);
     checkRequest(call, store, {

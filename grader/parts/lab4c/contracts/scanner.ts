@@ -3,7 +3,7 @@ import { checkReads } from '#grader/parts/lab4a/contracts/observed-reads';
 import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
 import { firstKeyIn } from '#grader/parts/lab4a/contracts/stored-keys';
 import { PASSES_READ_ERRORS } from '#grader/parts/lab4b/contracts/requests';
-import { printBytes } from '#kit/bytes';
+import { printEnds } from '#kit/print-ends';
 import type * as Scanner from '#labs/lab4c/scanner';
 
 const FINDS_FIRST: Clause = {
@@ -16,7 +16,7 @@ const FINDS_FIRST: Clause = {
 
 export const SCANNER: Contracts<typeof Scanner> = {
   nextKey(call, transaction, start) {
-    const given = (): string => `It got the start key ${printBytes(start)}.`;
+    const given = (): string => `It got the start key ${printEnds(start)}.`;
     const reads = checkReads(call, transaction, given, (key, data) => {
       const expected = firstKeyIn(data, start);
       call.given(() => (expected === undefined ? given() : `${given()} ${describeKey(data.tree, expected)}`));

@@ -8,11 +8,11 @@ import { ABORT, SUCCESS, sameResponse } from '#grader/parts/scenarios/transactio
 import { COMMITTED, describeAnswer } from '#grader/parts/scenarios/transactions/describe-responses';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
-import { printBytes } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { lockKey } from '#kit/mvcc/keys';
 import { decodeLock } from '#kit/mvcc/lock';
 import { WriteKind } from '#kit/mvcc/write';
+import { printEnds } from '#kit/print-ends';
 import { printTimestamp } from '#kit/timestamp';
 import type { ResolveLockRequest } from '#kit/wire/kvrpc';
 
@@ -56,7 +56,7 @@ export function checkResolved({ request, found, seen, property, fail }: ResolveA
   const left = lockedKeys(seen[0]!, startVersion).filter((key) =>
     seen.every((region) => lockOf(region, key)?.startTimestamp === startVersion),
   );
-  const names = (): string => left.map((key) => printBytes(key)).join(', ');
+  const names = (): string => left.map((key) => printEnds(key)).join(', ');
   check(left.length === 0, property, () =>
     fail(`Expected no lock of transaction ${printTimestamp(startVersion)} afterwards; found its lock on ${names()}.`),
   );

@@ -13,6 +13,7 @@ import { concatBytes } from '#kit/bytes';
 import { UINT64_BYTES } from '#kit/codec/uint64';
 import type { Engine, KeyRange, WriteBatch } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
+import { FOR_HASHES } from '#kit/mvcc/describe-requests';
 import { lockKey } from '#kit/mvcc/keys';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
 import { describeRecord } from '#kit/store/describe-record';
@@ -157,8 +158,7 @@ export class MvccRegion {
    */
   client(client = this.context.client()): TransactionRequests {
     return makeRequests(async (name, request) => {
-      // This name is part of the trace hash, so it keeps plain numbers as timestamps. Reports do not show it.
-      const outcome = await client.call(this.store, describeRequest(name, request, String), name, request);
+      const outcome = await client.call(this.store, describeRequest(name, request, FOR_HASHES), name, request);
       if (outcome.kind === 'answered') return outcome.response;
       const what = describeRequest(name, request);
       throw violation(

@@ -16,10 +16,11 @@ import { MANY, hasPadding, padding } from '#harness/scenario/padding';
 import { copyMessage } from '#harness/simulation/network/copy-message';
 import { RunningHash } from '#harness/trace/hash';
 import type { Property } from '#harness/verdict/property';
-import { compareBytes, copyBytes, equalBytes, keyId, printBytes } from '#kit/bytes';
+import { compareBytes, copyBytes, equalBytes, keyId } from '#kit/bytes';
 import type { EngineSnapshot, WriteBatch, WriteOperation } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';
 import { decodeUserKey, versionKey } from '#kit/mvcc/keys';
+import { printEnds } from '#kit/print-ends';
 import { describeKey } from '#kit/store/describe-record';
 import { quantity } from '#kit/quantity';
 import { type KeyError, type KvPair, type Mutation, Op } from '#kit/wire/kvrpc';
@@ -250,7 +251,7 @@ export class PaddedRequest {
     const large = (): string =>
       this.enlarged === undefined
         ? ''
-        : `, and has given ${printBytes(this.enlarged.put.key)} a value of ${this.enlarged.value.length} bytes`;
+        : `, and has given ${printEnds(this.enlarged.put.key)} a value of ${this.enlarged.value.length} bytes`;
     check(
       holds,
       property ?? PROPERTIES[name],

@@ -1,9 +1,10 @@
 /** Stops a request that uses a key outside its region, or writes a key without its latch. */
 import { RegionReader } from '#cluster/store/service/region-reader';
 import { violation } from '#harness/verdict/verdict';
-import { keyId, printBytes } from '#kit/bytes';
+import { keyId } from '#kit/bytes';
 import { decodeUserKey } from '#kit/mvcc/keys';
 import type { MvccStore, MvccTransaction } from '#kit/mvcc/mvcc-transaction';
+import { printEnds } from '#kit/print-ends';
 import { describeKey } from '#kit/store/describe-record';
 import { RegionRefusal } from '#kit/store/region-errors';
 
@@ -37,7 +38,7 @@ export function checkingLatches(store: MvccStore): MvccStore {
       const latched = new Set(keys?.map(keyId));
       const unlatched = transaction.batch.find(({ key }) => !latched.has(keyId(decodeUserKey(key))));
       if (unlatched === undefined) return response;
-      const given = keys?.map((key) => printBytes(key)).join(', ');
+      const given = keys?.map((key) => printEnds(key)).join(', ');
       const cause =
         given === undefined
           ? 'It has called read(), which takes no latches and is for requests that only read.'

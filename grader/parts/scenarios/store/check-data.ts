@@ -1,10 +1,11 @@
 import { compareValues } from '#harness/checkers/compare';
 import { check, printValue } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
-import { compareBytes, equalBytes, printBytes } from '#kit/bytes';
+import { compareBytes, equalBytes } from '#kit/bytes';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { KeyValue } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
+import { printEnds } from '#kit/print-ends';
 
 /** Compares the data of clients in linear time, and names the first key that differs. Every difference is unsafe. */
 export function checkSameData(found: MemTree, expected: MemTree, property: Property, what: string): void {
@@ -15,8 +16,8 @@ export function checkSameData(found: MemTree, expected: MemTree, property: Prope
     check(
       false,
       property,
-      () => `${what}. At ${cf}/${printBytes(key)}, expected ${wanted}, found ${actual}.`,
-      () => ({ key: printBytes(key), comparison: compareValues(wanted, actual, 'value'), unsafe: true }),
+      () => `${what}. At ${cf}/${printEnds(key)}, expected ${wanted}, found ${actual}.`,
+      () => ({ key: printEnds(key), comparison: compareValues(wanted, actual, 'value'), unsafe: true }),
     );
   }
 }

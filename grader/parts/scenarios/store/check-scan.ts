@@ -3,6 +3,7 @@ import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import { equalBytes, printBytes } from '#kit/bytes';
 import type { KeyValue } from '#kit/engine';
+import { printEnds } from '#kit/print-ends';
 import { quantity } from '#kit/quantity';
 
 import { compareItems } from './compare-items';
@@ -38,7 +39,7 @@ export function checkScan(
       );
     },
     () => ({
-      key: printBytes((expected[first!] ?? actual[first!]!).key),
+      key: printEnds((expected[first!] ?? actual[first!]!).key),
       rejects: 'answer',
       comparison: compareItems(expected, actual, printEntry),
       unsafe: true,
@@ -64,5 +65,5 @@ function printEntries(entries: readonly KeyValue[]): string {
 }
 
 function printEntry({ key, value }: KeyValue): string {
-  return `${printBytes(key)}=${printBytes(value)}`;
+  return `${printEnds(key)}=${printBytes(value)}`;
 }

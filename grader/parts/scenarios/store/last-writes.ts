@@ -1,4 +1,5 @@
 import { printBytes, toHex } from '#kit/bytes';
+import { printEnds } from '#kit/print-ends';
 
 /**
  * Records a client's last write of each key, so that a failure message can show the write that preceded a wrong answer.
@@ -28,5 +29,5 @@ function slot(key: Uint8Array, cf: string): string {
 
 /** Formats a column family and key: `lock/"a"`. An empty column family means the default and is omitted. */
 function place(key: Uint8Array, cf: string): string {
-  return `${cf === '' || cf === 'default' ? '' : `${cf}/`}${printBytes(key)}`;
+  return `${cf === '' || cf === 'default' ? '' : `${cf}/`}${printEnds(key)}`;
 }

@@ -4,9 +4,9 @@ import type { ModuleScope } from '#harness/simulation/code-source';
 import { type MethodTexts, tracedCalls } from '#harness/scenario/traced-calls';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { printResult } from '#harness/trace/print-answer';
-import { printBytes } from '#kit/bytes';
 import type { Engine, WriteBatch } from '#kit/engine';
 import { returns } from '#harness/trace/facts';
+import { printEnds } from '#kit/print-ends';
 
 /** The service that clients of a store call: the raw requests, and the storage itself. */
 export interface RawService extends RawNode {
@@ -56,19 +56,19 @@ export function tracedNode({ simulation }: ScenarioContext, store: RawStore): Ra
 
 const RAW_CALLS: MethodTexts<RawNode> = {
   rawGet: {
-    call: ({ key, cf }) => `rawGet ${cf}/${printBytes(key)}`,
+    call: ({ key, cf }) => `rawGet ${cf}/${printEnds(key)}`,
     result: (response) => returns(printResult(response, 'rawGet')),
   },
   rawPut: {
-    call: ({ key, cf }) => `rawPut ${cf}/${printBytes(key)}`,
+    call: ({ key, cf }) => `rawPut ${cf}/${printEnds(key)}`,
     result: (response) => returns(printResult(response, 'rawPut')),
   },
   rawDelete: {
-    call: ({ key, cf }) => `rawDelete ${cf}/${printBytes(key)}`,
+    call: ({ key, cf }) => `rawDelete ${cf}/${printEnds(key)}`,
     result: (response) => returns(printResult(response, 'rawDelete')),
   },
   rawScan: {
-    call: ({ startKey, limit, cf }) => `rawScan ${cf}/${printBytes(startKey)}, limit ${limit}`,
+    call: ({ startKey, limit, cf }) => `rawScan ${cf}/${printEnds(startKey)}, limit ${limit}`,
     result: (response) => returns(printResult(response, 'rawScan')),
   },
   stop: { call: () => 'stop', result: () => 'stop completes' },

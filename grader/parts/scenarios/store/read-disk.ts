@@ -17,6 +17,7 @@ import {
 import type { Region } from '#kit/wire/meta';
 import { type Entry, EntryType } from '#kit/wire/raft';
 import { isHarmfulValue } from '#harness/checkers/store/harm';
+import { printEnds } from '#kit/print-ends';
 
 export interface RegionOnDisk {
   readonly raftState: DurableRaftState;
@@ -79,7 +80,7 @@ export function printData(tree: MemTree): string {
 
 /** Formats one key and its value: `default/"k"="v"`. */
 export function printDatum({ cf, key, value }: DataOnDisk): string {
-  return `${cf}/${printBytes(key)}=${printBytes(value)}`;
+  return `${cf}/${printEnds(key)}=${printBytes(value)}`;
 }
 
 /** Formats the index, term and command of each entry: `3@1 put "3"="of term 1"; 4@2 no-op`. */
@@ -128,7 +129,7 @@ export function printRecords(tree: MemTree, regionId: number): Readonly<Record<s
 export function printRegion({ id, startKey, endKey, regionEpoch, peers }: Region): string {
   const where = peers.map((peer) => `${peer.id} on store ${peer.storeId}`).join(', ');
   return (
-    `${id} from ${printBytes(startKey)} to ${printBytes(endKey)}, confVer ${regionEpoch?.confVer}, version ` +
+    `${id} from ${printEnds(startKey)} to ${printEnds(endKey)}, confVer ${regionEpoch?.confVer}, version ` +
     `${regionEpoch?.version}, peers ${where || 'none'}`
   );
 }

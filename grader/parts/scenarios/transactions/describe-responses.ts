@@ -3,6 +3,7 @@ import type { RequestName } from '#grader/parts/scenarios/mvcc/transaction-reque
 import { printObject } from '#harness/scenario/print-object';
 import { equalBytes, printBytes } from '#kit/bytes';
 import { describeKeyError } from '#kit/mvcc/describe-requests';
+import { printEnds } from '#kit/print-ends';
 import { printTimestamp } from '#kit/timestamp';
 import {
   Action,
@@ -75,7 +76,7 @@ export function describeAnswer(name: RequestName, response: unknown): string {
 
 /** Formats one result of a scan: `"a"="1"`, or `"b" is locked by transaction 5, primary key "a", TTL 3000 ms`. */
 export function describePair({ key, value, error }: KvPair): string {
-  const pair = `${printBytes(key)}=${printBytes(value)}`;
+  const pair = `${printEnds(key)}=${printBytes(value)}`;
   if (error === undefined) return pair;
   const isOfKey = error.locked !== undefined && equalBytes(error.locked.key, key) && value.length === 0;
   return isOfKey ? describeKeyError(error) : `${pair} with the error: ${describeKeyError(error)}`;

@@ -2,6 +2,7 @@
 import { differingRecords } from '#grader/parts/scenarios/mvcc/compare-records';
 import { compareLists, compareValues } from '#harness/checkers/compare';
 import { printBoth } from '#harness/checkers/difference';
+import { recordFacts } from '#harness/trace/record-facts';
 import type { Overlooked } from '#harness/verdict/detail';
 import type { CheckSubject, ComparedValues } from '#harness/verdict/subject';
 import type { MemTree } from '#kit/engines/mem-tree';
@@ -24,7 +25,8 @@ export function aboutRecords(expected: MemTree, found: MemTree, overlooked: Over
     const texts = printBoth(expected.shared(cf, key), found.shared(cf, key), (value) => printValue(cf, key, value));
     return compareValues(...texts, describeKey(cf, key));
   });
-  return { rejects: 'answer', comparison };
+  const [first] = [...missing, ...onlyFound];
+  return { rejects: 'answer', comparison, key: first && recordFacts(first.cf, first.key, undefined).keys?.[0] };
 }
 
 /** Describes a record without its key. */

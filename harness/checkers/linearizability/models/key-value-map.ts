@@ -1,8 +1,9 @@
 import { keyId } from '#kit/bytes';
+import { printEnds } from '#kit/print-ends';
 
 import type { Operation } from '../history';
 import { type Effect, ILLEGAL, type SequentialModel } from '../model';
-import { type KeyValueInput, keyValueModel, type KeyValueOutput, printEnds } from './key-value';
+import { type KeyValueInput, keyValueModel, type KeyValueOutput } from './key-value';
 
 export type KeyValueMapInput =
   | Exclude<KeyValueInput, { readonly kind: 'append' }>

@@ -1,4 +1,5 @@
-import { keyId, printBytes } from '#kit/bytes';
+import { keyId } from '#kit/bytes';
+import { printEnds } from '#kit/print-ends';
 
 import { type Effect, ILLEGAL, type SequentialModel } from '../model';
 
@@ -48,15 +49,6 @@ function stateRead(output: KeyValueOutput): KeyValueState {
 
 function describeRead(output: KeyValueOutput): string {
   return output.value === undefined || output.value === null ? 'not found' : printEnds(output.value);
-}
-
-const [WHOLE_BYTES_MAX, END_BYTES] = [32, 12];
-
-/** Prints both ends of long bytes, because the keys and values of a history often have a common prefix. */
-export function printEnds(bytes: Uint8Array): string {
-  if (bytes.length <= WHOLE_BYTES_MAX) return printBytes(bytes);
-  const ends = [bytes.subarray(0, END_BYTES), bytes.subarray(-END_BYTES)];
-  return `${ends.map((end) => printBytes(end)).join('…')} (${bytes.length} bytes)`;
 }
 
 /**

@@ -17,7 +17,7 @@ const VERSIONS_MAX = 3;
  * @param faults are told before the verdict
  */
 export function anomalyStory(anomaly: Anomaly, faults: readonly Step[]): Story {
-  const { moments, name, explanation } = anomaly;
+  const { moments, name, explanation, key } = anomaly;
   const transactions = anomaly.transactions.slice(-(ACTORS_MAX - 1));
   const timed = moments
     .flatMap((moment, i) => transactions.flatMap((each) => stepAt(moment, each) ?? []).map((step) => ({ i, step })))
@@ -32,6 +32,7 @@ export function anomalyStory(anomaly: Anomaly, faults: readonly Step[]): Story {
       ...faults,
       { say: capitalized(explanation.length === 0 ? `${name}.` : `${name}: ${explanation[0]}`), isBroken: true },
     ],
+    ...(key !== undefined && { versionedKey: key }),
   };
 }
 
@@ -65,8 +66,9 @@ function stepAt(moment: string, { name, start, commit, status, operations }: Ano
 }
 
 /** The versions of each key that are committed up to a position in `moments`. */
-function versionsUpTo({ versions, moments }: Anomaly, position: number): ActorState {
-  const keys = [...new Set(versions.map(({ key }) => key))].slice(0, KEYS_MAX);
+function versionsUpTo({ versions, moments, key: wrongKey }: Anomaly, position: number): ActorState {
+  const written = [...new Set(versions.map(({ key }) => key))];
+  const keys = written.sort((left, right) => Number(right === wrongKey) - Number(left === wrongKey)).slice(0, KEYS_MAX);
   const cells = (key: string): Cell[] =>
     versions
       .filter((each) => each.key === key && moments.indexOf(each.version) <= position)

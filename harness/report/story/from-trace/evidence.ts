@@ -7,9 +7,9 @@ import { type Focus, focusOf } from './focus';
 import type { RuleSet, Stage } from './levels';
 import { type Reaction, isFault } from './reactions';
 import { CauseSearch, type Rules, hasSameEffect } from './rules/cause-search';
-import { INPUTS, LEADERS, RAFT, STORE } from './rules/database';
+import { INPUTS, LEADERS, LOG, RAFT, STORE } from './rules/database';
 import type { Silence } from './rules/effects';
-import { isBesideStory, neededFaults } from './rules/faults';
+import { isBesideStory, nearestFaults, neededFaults } from './rules/faults';
 import { GROUPS, GROUP_CONTEXT, REPLICAS, STANDSTILL } from './rules/groups';
 import { EXPECTATIONS, MESSAGES, MESSAGE_CONTEXT } from './rules/messages';
 import { PROOFS } from './rules/proofs';
@@ -25,6 +25,7 @@ const RULES: Readonly<Record<RuleSet, Rules>> = {
   repetitions: REPETITIONS,
   store: STORE,
   raft: RAFT,
+  log: LOG,
   leaders: LEADERS,
   inputs: INPUTS,
   expectations: EXPECTATIONS,
@@ -107,9 +108,11 @@ function applyRules(search: CauseSearch, silence: Silence | undefined): Findings
   const [proofs, causes, context] = [take(level.proofs), take(level.causes), take(level.context)];
 
   const all = neededFaults(search, chosen).filter(isNew);
-  const faults = all.filter((each) => !isBesideStory(each, [...proofs, ...causes], search));
+  const steps = [...proofs, ...causes];
+  const related = all.filter((each) => !isBesideStory(each, steps, search));
+  const faults = level.faultsMax === undefined ? related : nearestFaults(related, steps, level.faultsMax);
   // Any other unrelated fault would only distract, but a pause may explain a delay.
-  const otherFaults = all.filter((each) => !faults.includes(each) && each.cause === 'pause');
+  const otherFaults = all.filter((each) => !related.includes(each) && each.cause === 'pause');
   return { proofs, causes, context, faults, otherFaults };
 }
 

@@ -18,7 +18,8 @@ export interface ExplainedRun extends Required<Pick<FailureReport, 'story' | 'cl
 /** Derives the story of a failure from its run, and the line to show with it, if there is one. */
 export function explainRun(run: FailedRun, stepsMax = REPORT_STEPS_MAX): ExplainedRun {
   if (run.anomaly !== undefined) return { story: anomalyStory(run.anomaly, heldWaitStep(run)), clues: [] };
-  const [subject, all] = [subjectIn(run), reactionsIn(run.events)];
+  const all = reactionsIn(run.events);
+  const subject = subjectIn(run, all);
   const evidence = findEvidence(run, subject, all, stepsMax);
   const { story, reactions } = tellStory(run, subject, evidence, all);
   const clue = findClue(run, subject, reactions);

@@ -7,7 +7,7 @@ import type { ReportEvent } from '#harness/report/report-data';
 import type { LogFacts } from '#harness/trace/facts';
 
 import { RaftBoundary } from './raft-boundary';
-import { type Cause, type IndexedEvent, type Reaction, type Sent, callerOf, targetOf } from './reactions';
+import { type Cause, type IndexedEvent, type Reaction, type Sent, callerOf, requestIn, targetOf } from './reactions';
 import { linkToRequests } from './relays';
 
 /** Events that tell nothing about the solution's behaviour. */
@@ -113,7 +113,9 @@ class Grouping {
       case 'receive':
         return this.arrival(event);
       case 'send':
-        return this.raft.repliedFor(event) ?? this.continued(event, node);
+        return this.raft.repliedFor(event) ?? this.requestOfAnswer(event) ?? this.continued(event, node);
+      case 'write':
+        return this.requestOfWrite(event) ?? this.continued(event, node);
       case 'raft':
         return data.call === 'start' || data.call === 'propose' || data.call === 'save'
           ? this.continued(event, node)
@@ -153,6 +155,32 @@ class Grouping {
     const isRequest = input !== undefined && targetOf(input.by) !== undefined && input.by.node === callerOf(input.by);
     if (!isRequest) return this.begin('delivery', event);
     return Object.assign(input.by, { node: event.actor, index: event.index, at: event.at, input, loss: undefined });
+  }
+
+  /**
+   * The only request of a transaction that a store is handling, and that fits. Such requests overlap, and continue
+   * without an input when they get their latches. So the order of the events does not say whose they are.
+   */
+  private onlyRequestAt(store: string, fits: (request: Reaction) => boolean): Reaction | undefined {
+    const open = [...this.requests.values()].flatMap((requests) => [...requests.values()]);
+    const handled = open.filter((each) => each.node === store && each.answer === undefined);
+    const [request, other] = handled.filter((each) => requestIn(each).transaction !== undefined && fits(each));
+    return other === undefined ? request : undefined;
+  }
+
+  private requestOfWrite({ actor, data: { batch = [] } }: IndexedEvent<'write'>): Reaction | undefined {
+    return this.onlyRequestAt(actor, (request) => {
+      const { transaction, isRead } = requestIn(request);
+      return !isRead && batch.some((record) => record.transaction === transaction);
+    });
+  }
+
+  private requestOfAnswer({ actor, data }: IndexedEvent<'send'>): Reaction | undefined {
+    const request = this.onlyRequestAt(actor, (each) => callerOf(each) === data.to);
+    // A function breaks its clause when it returns, so that note comes just before the answer.
+    const [previous, last] = this.current.get(actor) ?? [];
+    if (request !== undefined && last?.kind === 'clause') request.events.push(previous!.events.pop()!);
+    return request;
   }
 
   private continued(event: IndexedEvent, node: NodeActivity): Reaction {

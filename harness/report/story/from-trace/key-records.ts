@@ -21,7 +21,10 @@ export class KeyRecords {
   /** The last value that has survived a crash, although it was not synced. */
   private lucky: string | undefined;
   private lock: Cell | undefined;
-  private readonly versions: Cell[] = [];
+  /** By their timestamps, because a solution may write the same record again. */
+  private readonly versions = new Map<string | undefined, Cell>();
+  /** The value that each transaction has stored, by its start timestamp. */
+  private readonly values = new Map<string | undefined, string | undefined>();
   private isTransactional = false;
   /** The last write of the key, and whether it is durable. */
   private last: Cell | undefined;
@@ -61,10 +64,13 @@ export class KeyRecords {
 
   /** @param showsSync whether to tell the memory from the disk */
   rows(showsSync: boolean): Rows {
-    if (this.isTransactional)
-      return { lock: this.lock === undefined ? [] : [this.lock], versions: this.versions.slice(-VERSIONS_MAX) };
-    if (this.visible === undefined && this.lost === undefined) return {};
     const key = clipped(plainKey(this.key), VALUE_MAX);
+    if (this.isTransactional)
+      return {
+        [`lock of ${key}`]: this.lock === undefined ? [] : [this.lock],
+        [`versions of ${key}`]: [...this.versions.values()].slice(-VERSIONS_MAX),
+      };
+    if (this.visible === undefined && this.lost === undefined) return {};
     if (!showsSync) return { [key]: [{ text: clipped(this.visible ?? 'nothing', VALUE_MAX) }] };
     const cell = (value = 'nothing'): Cell => ({
       text: value === 'nothing' ? `no ${key}` : `${key} = ${clipped(value, VALUE_MAX)}`,
@@ -81,7 +87,9 @@ export class KeyRecords {
   private complete(write: ReportEvent<'write'>['data'] | undefined): void {
     if (write === undefined) return;
     const { batch = [], sync } = write;
-    for (const operation of batch) if (operation.keys?.[0] === this.key) this.applyTransactional(operation);
+    const own = batch.filter(({ keys }) => keys?.[0] === this.key);
+    for (const { record, transaction, value } of own) if (record === 'value') this.values.set(transaction, value);
+    for (const operation of own) this.applyTransactional(operation);
     const last = batch.findLast((operation) => this.isRaw(operation));
     const value = last && (last.value ?? 'nothing');
     this.visible = value ?? this.visible;
@@ -100,11 +108,14 @@ export class KeyRecords {
   }
 
   private applyTransactional({ verb, record, transaction, at, change }: OperationFacts): void {
-    if (record === 'lock')
+    if (record === 'lock') {
       this.lock = verb === 'put' ? { text: `transaction ${transaction}`, is: 'pending' } : undefined;
-    else if (record !== 'write' || verb !== 'put') return;
-    else
-      this.versions.push({ text: `${change} at ${at}`, ...(change !== 'rollback' && { note: `by ${transaction}` }) });
+      this.isTransactional = true;
+    }
+    if (record !== 'write' || verb !== 'put') return;
+    const content = (change === 'put' ? this.values.get(transaction) : undefined) ?? `${change}`;
+    const text = `${clipped(content, VALUE_MAX)} at ${at}`;
+    this.versions.set(at, { text, ...(change !== 'rollback' && { note: `by ${transaction}` }) });
     this.isTransactional = true;
   }
 

@@ -8,7 +8,7 @@ import { type LevelName, TOPICS, type Topic, type TopicName } from './topics';
 /** The names of the sets in `rules/`. */
 export type RuleSet =
   | ('violation' | 'values' | 'writers' | 'repetitions')
-  | ('store' | 'raft' | 'leaders' | 'inputs')
+  | ('store' | 'raft' | 'log' | 'leaders' | 'inputs')
   | ('expectations' | 'messages' | 'more messages')
   | ('replicas' | 'standstill' | 'groups' | 'more commands');
 
@@ -25,6 +25,8 @@ export interface Level {
   readonly causes: Stage;
   /** What helps to follow the story. A short screen leaves it out. */
   readonly context: Stage;
+  /** The maximum number of faults, besides those that a rule has found. Default: all that the steps need. */
+  readonly faultsMax?: number;
   /** Whether the story tells what nodes do for a request. Otherwise that is routine, and only the answer matters. */
   readonly opensRequests?: boolean;
   /** Whether the solution chooses its messages, records and fields, so that a step must quote them as they are. */
@@ -52,6 +54,12 @@ const OWN_DESIGN = { opensRequests: true, quotesData: true, tellsTimes: true, te
 
 const LEVELS: Readonly<Record<LevelName, Level>> = {
   raft: ofDatabase('raft', 'leaders'),
+  /** A log or a commit index is wrong. Faults only set the stage for that, because Raft must survive all of them. */
+  log: {
+    ...ofDatabase('store', 'raft', 'leaders'),
+    proofs: { rules: ['violation', 'log'], stepsMax: FULL },
+    faultsMax: 2,
+  },
   /** The code that sends Raft's messages, writes its log and applies its entries. */
   'replicated store': ofDatabase('store', 'raft', 'leaders'),
   /** Keys and values on a disk. */

@@ -1,9 +1,10 @@
-import type { FailureReport } from '#harness/report/report-data';
+import type { FailureReport, ReportEvent } from '#harness/report/report-data';
 import type { CheckSubject } from '#harness/verdict/subject';
 import type { Failure } from '#harness/verdict/verdict';
 import { ofKind } from '#harness/trace/trace';
 
 import { type Level, chooseLevel } from './levels';
+import { type Reaction, endIndex, eventsOfKind, requestIn } from './reactions';
 import type { Topic, TopicName } from './topics';
 
 /** What a story is derived from. The message is only displayed, as the last step. */
@@ -28,7 +29,10 @@ export interface Subject extends Omit<Topic, 'level'>, Omit<CheckSubject, 'field
   readonly level: Level;
 }
 
-export function subjectIn({ topic: name, subject = {}, events, illegalOperations: [illegal] }: FailedRun): Subject {
+/** @param all the reactions of the run, in which to look for the key if a check of transactions names none */
+export function subjectIn(run: FailedRun, all: readonly Reaction[] = []): Subject {
+  const { topic: name, subject = {}, events } = run;
+  const [illegal] = run.illegalOperations;
   const { level, topic } = chooseLevel(events, name);
   const { region, rejects, call, fields = [] } = subject;
   const present = new Set(events.map(({ actor }) => actor));
@@ -47,13 +51,32 @@ export function subjectIn({ topic: name, subject = {}, events, illegalOperations
     level,
     // Nodes that start by themselves are called directly only for an inspection.
     isScripted: ofKind(events, 'call').length > 0 && ofKind(events, 'started').length === 0,
-    key: subject.key ?? request?.data.request?.keys?.[0],
+    key: subject.key ?? contestedKey(all, request) ?? request?.data.request?.keys?.[0],
     write: rejects === 'write' ? lastCompletedWrite(events, actors) : numberedWrite(events, subject),
     fields: [...new Set([...fields, ...topic.fields])],
     progressFields: new Set(ofKind(events, 'state').flatMap(({ data }) => data.progressFields ?? [])),
     ...(call !== undefined && { deeds: ['answer'] }),
     ...(rejects === 'write' && { deeds: ['write'] }),
   };
+}
+
+/**
+ * The key to show if a check of transactions names none. Of the keys of the request that went wrong, it is the one that
+ * another transaction has changed last.
+ * @param rejected the request whose answer the check rejects. Default: the one that broke a clause, or the last one
+ */
+function contestedKey(all: readonly Reaction[], rejected: ReportEvent | undefined): string | undefined {
+  const requests = all.filter((each) => requestIn(each).transaction !== undefined);
+  // If a test calls the handlers itself, its story follows these calls, and needs no key.
+  const ofClients = requests.filter(({ cause }) => cause === 'request');
+  const broken = ofClients.find((each) => eventsOfKind(each, 'clause').length > 0) ?? ofClients.at(-1);
+  const request =
+    rejected === undefined ? broken : requests.find(({ events: [first] }) => first!.data === rejected.data);
+  if (request === undefined) return undefined;
+  const { transaction, keys = [] } = requestIn(request);
+  const others = all.filter((each) => each.index < endIndex(request) && requestIn(each).transaction !== transaction);
+  const records = others.flatMap((each) => eventsOfKind(each, 'write')).flatMap(({ data }) => data.batch ?? []);
+  return records.flatMap((record) => record.keys ?? []).findLast((key) => keys.includes(key)) ?? keys[0];
 }
 
 function lastCompletedWrite(events: FailedRun['events'], actors: readonly string[]): number {

@@ -14,7 +14,7 @@ import { ActorStates } from './actor-states';
 import { answerText, chosenSend } from './deeds';
 import type { Evidence } from './evidence';
 import { onlyFamily, plainRequest } from './plain-keys';
-import { type IndexedEvent, type Reaction, callIn, callerOf, contentOf, eventsOfKind } from './reactions';
+import { type IndexedEvent, type Reaction, callIn, callerOf, contentOf, eventsOfKind, requestIn } from './reactions';
 import { sentenceFor } from './sentences';
 import type { FailedRun, Subject } from './subject';
 import { withoutDetails, wrongAnswerIn } from './violation';
@@ -78,6 +78,7 @@ export function tellStory(run: FailedRun, about: Subject, evidence: Evidence, al
   const isCast = ({ from, to }: StoryMessage): boolean => from !== to && names.includes(from) && names.includes(to);
   const fates = fatesIn(run, subject);
   const blamed = blamedIn(telling).filter((name) => names.includes(name));
+  const hasTransactions = evidence.told.some((each) => requestIn(each).transaction !== undefined);
   const story = {
     ...(wrong?.summary !== undefined && { summary: wrong.summary }),
     actors: names.map((name) => ({
@@ -91,6 +92,7 @@ export function tellStory(run: FailedRun, about: Subject, evidence: Evidence, al
       messages: messages.filter(isCast).map((message) => withFate(message, fates)),
     })),
     ...(blamed.length > 0 && { blamed }),
+    ...(hasTransactions && subject.key !== undefined && { versionedKey: subject.key }),
   };
   return { story, reactions: [...told, request] };
 }
@@ -203,7 +205,10 @@ function statesAround(end: number, names: readonly string[], { events }: FailedR
   const statesAt = (position: number, reaction?: Reaction): States => {
     // A step shows its own actors after the reaction, which may end later than the next step begins.
     const isAnswered = reaction?.end !== undefined && reaction.answer?.by === reaction;
-    const own = [...(reaction?.events ?? []), ...(isAnswered ? [reaction.end!] : [])];
+    // The reads of concurrent transactions cannot be told apart, so they do not count.
+    const isOwn = ({ kind }: IndexedEvent): boolean =>
+      (kind !== 'get' && kind !== 'next') || requestIn(reaction!).transaction === undefined;
+    const own = [...(reaction?.events.filter(isOwn) ?? []), ...(isAnswered ? [reaction.end!] : [])];
     const until = (name: string): number =>
       Math.max(position, own.findLast(({ actor }) => actor === name)?.index ?? -1);
     return Object.fromEntries(actors.map((states, i) => [names[i], states.describeAt(until(names[i]!))]));

@@ -1,5 +1,5 @@
 /** See `LEVELS`. */
-export type LevelName = 'raft' | 'replicated store' | 'store' | 'cluster' | 'protocol' | 'service';
+export type LevelName = 'raft' | 'log' | 'replicated store' | 'store' | 'cluster' | 'protocol' | 'service';
 
 /** What a property is about. It decides which events witness a violation, and which state a story shows. */
 export interface Topic {
@@ -17,8 +17,8 @@ export const TOPICS = {
   election: { fields: ['role', 'votes', 'term', 'vote'], deeds: ['change'], level: 'raft' },
   vote: { fields: ['vote', 'log', 'term'], deeds: ['message', 'change'], level: 'raft' },
   timer: { fields: ['timer', 'role'], deeds: ['change'], level: 'raft' },
-  log: { fields: ['log', 'commit'], deeds: ['change'], level: 'replicated store' },
-  commit: { fields: ['commit', 'log', 'progress'], deeds: ['change'], level: 'replicated store' },
+  log: { fields: ['log', 'commit'], deeds: ['change'], level: 'log' },
+  commit: { fields: ['commit', 'log', 'progress'], deeds: ['change'], level: 'log' },
   flow: { fields: ['progress', 'log'], deeds: ['message'], level: 'raft' },
   heartbeats: { fields: ['progress', 'log'], deeds: ['message'], isAboutHeartbeats: true, level: 'raft' },
   ready: { fields: ['stable', 'applied', 'log'], deeds: ['change'], level: 'raft' },
@@ -45,5 +45,5 @@ export type TopicName = keyof typeof TOPICS;
 
 export function isAboutRaft(name: TopicName = 'general'): boolean {
   const { level }: Topic = TOPICS[name];
-  return level === 'raft' || level === 'replicated store';
+  return level === 'raft' || level === 'log' || level === 'replicated store';
 }

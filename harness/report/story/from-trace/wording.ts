@@ -1,5 +1,6 @@
 import { laneKind } from '#harness/report/report-events';
 import { shorten } from '#harness/verdict/verdict';
+import { onlyLastBytes } from '#kit/print-ends';
 
 /** A solution can return a value of any size. A quotation has at most this many of its characters. */
 const QUOTED_MAX = 160;
@@ -16,7 +17,8 @@ export function quoted(text: string): string {
   return `\`${shorten(text, QUOTED_MAX).replaceAll('`', "'")}\``;
 }
 
-export function clipped(text: string, length: number): string {
+export function clipped(whole: string, length: number): string {
+  const text = whole.length <= length ? whole : onlyLastBytes(whole);
   return text.length <= length ? text : `${text.slice(0, length - 1).trimEnd()}…`;
 }
 

@@ -77,7 +77,7 @@ function rowPart(label: string, shape: RowShape | Shelf): RenderPart {
     const hasShrunk = cells.length < before.length;
     const empty = `<div class="story-cells"><span ${classes('empty', hasShrunk && 'changed')}>empty</span></div>`;
     return `<div ${classes('row', shape)}><span ${classes('label', hasShrunk && 'changed')}>\
-${shape === 'brief' ? '' : icon(label)}${inline(label)}</span> \
+${shape === 'brief' ? '' : icon(label.split(' of ')[0]!)}${inline(label)}</span> \
 ${cells.length === 0 ? empty : renderCells(false, cells, before)}</div>`;
   };
 }

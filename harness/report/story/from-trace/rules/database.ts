@@ -1,7 +1,19 @@
 /** The rules of evidence that know Raft and the store. */
-import type { Rule, Rules } from './cause-search';
+import { stateFieldsIn } from '#harness/report/model/event-data';
+
+import type { CauseSearch, Rule, Rules } from './cause-search';
 import { changesFields, takesPart } from '../focus';
-import { type Reaction, callIn, endIndex, eventsOfKind, isElection, isFault, namesKey, requestIn } from '../reactions';
+import {
+  type Reaction,
+  callIn,
+  endIndex,
+  eventsOfKind,
+  inputText,
+  isElection,
+  isFault,
+  namesKey,
+  requestIn,
+} from '../reactions';
 
 /** The call that the check names, and the reactions that have answered it. */
 const namedCall: Rule = ({ past, subject: { call } }) => {
@@ -10,8 +22,28 @@ const namedCall: Rule = ({ past, subject: { call } }) => {
   return call === undefined ? [] : named.slice(0, named.findIndex((each) => callIn(each)?.name === call) + 1);
 };
 
-/** The last writes of the key: of clients if there are any, and of the disk otherwise. */
-const lastWrites: Rule = ({ earlier, subject: { key } }) => {
+/** The requests for the key of the transaction that went wrong. Of several attempts, only the last one counts. */
+function requestsOfTransaction({ all, subject, focus }: CauseSearch): Reaction[] {
+  const mistake = focus.clause ?? focus.request ?? focus.culprit;
+  const transaction = subject.transaction ?? (mistake && requestIn(mistake).transaction);
+  if (transaction === undefined) return [];
+  const own = all.filter(
+    (each) => requestIn(each).transaction === transaction && namesKey(requestIn(each), subject.key),
+  );
+  return [...new Map(own.map((each) => [inputText(each), each])).values()];
+}
+
+/** The last three are enough for a read, a prewrite, and a commit or a rollback. */
+const stepsOfTransaction: Rule = (search) => requestsOfTransaction(search).slice(-3);
+
+/**
+ * The last writes of the key: of clients if there are any, and of the disk otherwise. If a transaction went wrong, they
+ * are the last ones of the others before its end.
+ */
+const lastWrites: Rule = (search) => {
+  const [{ key }, own] = [search.subject, requestsOfTransaction(search)];
+  const end = own.length === 0 ? Infinity : endIndex(own.at(-1)!);
+  const earlier = search.earlier.filter((each) => each.index < end && !own.includes(each));
   const requests = earlier.filter((each) => namesKey(requestIn(each), key) && !requestIn(each).isRead);
   const writes = earlier.filter((each) => eventsOfKind(each, 'write').some(({ data }) => namesKey(data.batch, key)));
   const isReplicated = requests.length > 0 && writes.some(({ cause }) => cause === 'delivery' || cause === 'apply');
@@ -50,6 +82,22 @@ const lastElection: Rule = ({ past, run: { verdict } }) => {
   return before !== undefined && before.node !== last!.node ? [last] : [];
 };
 
+/** For each step that handles a message of Raft, the election in which the leader of its term has won. */
+const electionsOfTerms: Rule = ({ all }, chosen) =>
+  chosen.map((step) => {
+    const { actor: sender, data } = step.input?.send ?? {};
+    const isOfTerm = (each: Reaction): boolean =>
+      eventsOfKind(each, 'status').some((status) => status.data.term === data?.term) &&
+      regionOf(each) === (regionOf(step) ?? regionOf(each));
+    const elections = all.filter((each) => isElection(each) && [sender, step.node].includes(each.node));
+    return elections.findLast((each) => each.index < step.index && isOfTerm(each));
+  });
+
+/** The region whose state a reaction changes. `undefined` for a node that has only one log. */
+function regionOf({ events }: Reaction): unknown {
+  return events.map((event) => stateFieldsIn(event)?.region).find((region) => region !== undefined);
+}
+
 /** If the violation shows in an election, the vote that has completed the majority of each election in the story. */
 const decidingVotes: Rule = ({ focus: { clause, culprit } }, chosen) =>
   [clause, culprit].some(isElection) ? chosen.filter(isElection).map(({ input }) => input?.by) : [];
@@ -76,7 +124,8 @@ const lastInputs: Rule = ({ past, subject, focus: { clause, culprit = clause, re
   ];
 };
 
-export const STORE: Rules = { namedCall, lastWrites, concurrentRequest };
+export const STORE: Rules = { namedCall, stepsOfTransaction, lastWrites, concurrentRequest };
 export const RAFT: Rules = { changesOfEntry, lastChanges, decidingVotes };
+export const LOG: Rules = { changesOfEntry, electionsOfTerms };
 export const LEADERS: Rules = { lastElection };
 export const INPUTS: Rules = { lastInputs };

@@ -58,6 +58,13 @@ export function neededFaults(search: CauseSearch, chosen: readonly Reaction[]): 
   ];
 }
 
+/** The first `count` faults. Those that hit a node of the steps come before the others. */
+export function nearestFaults(faults: readonly Reaction[], steps: readonly Reaction[], count: number): Reaction[] {
+  const nodes = new Set(steps.map(({ node }) => node));
+  const near = faults.filter(({ node, planned: plan }) => (plan?.actors ?? [node]).some((actor) => nodes.has(actor)));
+  return [...new Set([...near, ...faults])].slice(0, count);
+}
+
 /** Whether a reaction is the loss of a reply, after which a step handles the same input again. */
 function causesRetry({ cause, input }: Reaction, steps: readonly Reaction[]): boolean {
   if (cause !== 'loss' || input === undefined || questionOf(input) === undefined) return false;
