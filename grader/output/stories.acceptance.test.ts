@@ -373,7 +373,7 @@ test.each([...ALL, ...OF_OTHER_LABS])(
 
 test('in lab5, a fake message is told as a message that the node receives', async () => {
   const { steps } = (await explained('lab5a/yes-with-own-term')).report.story;
-  expect(steps.at(-2)!.say).toMatch(/^Node \d+ receives `pre-vote[,:] .*` from node \d+/);
+  expect(steps.at(-2)!.say).toMatch(/^Node \d+ receives `pre-vote\b.*` from node \d+, and answers /);
 });
 
 test.each(ALL)('the failure of %s has a short story, and fits on one screen beside its table', async (id) => {
