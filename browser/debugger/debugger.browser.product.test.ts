@@ -95,7 +95,7 @@ describeInBrowser('the debugger', () => {
     await page.getByText(/^Branch 1, from [\d.]+ ms$/).waitFor();
     const download = page.waitForEvent('download');
     await page.keyboard.press('s');
-    expect((await download).suggestedFilename()).toBe('lab2aa-simulated-elections-debugged.replay.json');
+    expect((await download).suggestedFilename()).toMatch(/^lab2aa-simulated-elections-debugged-\w+\.replay\.json$/);
     expect(complaints).toEqual([]);
   });
 

@@ -51,14 +51,24 @@ function startTask(spinSeconds?: number): SilentTask {
   return { worker, threads, wait, end: worker.run({} as GradeTask, () => undefined, undefined, spinSeconds) };
 }
 
-test('code that does not pause is ended after 10 s, and after 6 s if the grade has found such code', async () => {
-  for (const [spinSeconds, seconds] of [[undefined, 10] as const, [1, 6] as const]) {
+test('code whose work cannot be counted gets ten times the limit of a grade', async () => {
+  for (const [spinSeconds, seconds] of [[undefined, 103] as const, [1, 10] as const]) {
     const { worker, wait, end } = startTask(spinSeconds);
     wait(seconds);
     expect(worker.gone).toBe(false);
     wait(1);
-    expect(await end).toEqual({ kind: 'died', death: { kind: 'silent', seconds } });
+    expect(await end).toEqual({ kind: 'died', death: { kind: 'silent', seconds: 10 * (spinSeconds ?? 10) } });
   }
+});
+
+test('on a slow machine, a task continues as long as its probe works and finds no loop', async () => {
+  const { threads, wait, end } = startTask();
+  for (let i = 0; i < 10; i++) {
+    wait(30);
+    threads[1]!.say({ kind: 'alive' });
+  }
+  threads[0]!.say(DONE);
+  expect(await end).toEqual(DONE);
 });
 
 test('a thread that does not load its program is no failure of the solution, so its task runs again', async () => {

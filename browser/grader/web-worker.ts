@@ -18,17 +18,19 @@ const CHECK_MS = 1_000;
  */
 const SUSPECT_SECONDS = 2;
 /**
- * The time limit, in seconds of silence, for a thread whose code is instrumented to detect endless loops. Such a thread
- * normally reports an endless loop itself, after two seconds.
+ * An instrumented thread reports an endless loop itself, and sends heartbeats until then. It is silent only in code
+ * whose work it cannot count, such as a built-in function. That code gets this many times the limit of a grade, because
+ * a page measures only wall time, and its machine may be slow or busy.
  */
-const WATCHED_SECONDS_MAX = 6;
+const SLOWDOWN_MAX = 10;
 
 /**
  * One worker of the page. It has no CPU budget, because a page cannot measure CPU time.
  *
  * A thread that never yields cannot be asked for its stack. So a second thread, the probe, runs the same task with
- * instrumented loops. The first thread continues meanwhile, and keeps its full time limit. This way, the many tasks
- * without an endless loop are not slowed down.
+ * instrumented loops. Only the work that the probe counts makes a loop endless, so a slow machine accuses no correct
+ * code. The first thread continues meanwhile, for at least the time limit of a grade. This way, the many tasks without
+ * an endless loop are not slowed down.
  */
 export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
   gone = false;
@@ -45,6 +47,7 @@ export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
   /** The stack of the loop that the probe (a second thread that reruns the task) has found, if any. */
   private loop: readonly StackFrame[] | undefined;
   private task: GradeTask | undefined;
+  private silentSecondsMax = Infinity;
 
   /** @param startThread starts the program of `browser/worker/worker.ts` */
   constructor(
@@ -85,6 +88,7 @@ export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
     if (!this.thread.canRun({ watchesLoops })) this.replaceThread(this.connect());
     this.onProgress = onProgress;
     this.task = task;
+    this.silentSecondsMax = SLOWDOWN_MAX * spinSeconds;
     this.thread.run(task, { watchesLoops });
     return new Promise((resolve) => (this.finish = resolve));
   }
@@ -153,17 +157,17 @@ export class WebWorker implements PoolWorker<GradeTask, number, TaskResult> {
 
   private checkAlive(): void {
     if (this.finish === undefined) return;
-    const { thread, probe, loop } = this;
+    const { thread, probe, loop, silentSecondsMax: seconds } = this;
     for (const each of [thread, probe]) each?.countSecond();
     if (!thread.hasLoaded) {
       if (thread.isSilentFor(LOADING_SECONDS_MAX)) this.die({ kind: 'killed', how: 'the worker did not start' });
     } else if (thread.watchesLoops) {
-      if (thread.isSilentFor(WATCHED_SECONDS_MAX)) this.die({ kind: 'silent', seconds: thread.silentSeconds - 1 });
+      if (thread.isSilentFor(seconds)) this.die({ kind: 'silent', seconds });
     } else if (probe === undefined && loop === undefined) {
       if (thread.isSilentFor(SUSPECT_SECONDS)) this.startProbe();
     } else if (thread.isSilentFor(SPIN_CPU_SECONDS)) {
       if (loop !== undefined) this.die({ kind: 'spinning', stack: loop });
-      else if (probe!.isSilentFor(WATCHED_SECONDS_MAX)) this.die({ kind: 'silent', seconds: SPIN_CPU_SECONDS });
+      else if (probe!.isSilentFor(seconds)) this.die({ kind: 'silent', seconds });
     }
   }
 

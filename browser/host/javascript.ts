@@ -6,19 +6,19 @@ import type { CodePlace } from '#harness/workers/loader/code-place';
 import { showPath } from '#harness/workers/loader/show-path';
 import { SolutionError } from '#harness/workers/loader/solution-error';
 
+import { STEP, type Step, placeWithoutSteps, withSteps } from './count-work';
 import { readFileSync, statSync } from './file-system';
 import { SOURCE_START, onSourceLines } from './source-layout';
-import { placesWithoutRounds, withRounds } from './watch-loops';
 
 const compiledSources = new Map<string, string>();
 
-const ROUND_CALL = 'typekvRound()';
+let step: Step | undefined;
+/** The expression that was last evaluated with steps, by its file. */
+const instrumented = new Map<string, string>();
 
-let round: (() => void) | undefined;
-
-/** Instruments all code that is compiled from now on to call `called` at the start of each loop iteration. */
-export function callInLoops(called: () => void): void {
-  round = called;
+/** Instruments all code that is compiled from now on to call `called` in each call and each loop iteration. */
+export function countSteps(called: Step): void {
+  step = called;
 }
 
 /** Evaluates an expression. Stack traces attribute it to `file`. */
@@ -26,17 +26,18 @@ export function evaluate(file: string, expression: string): unknown {
   // An indirect call, so that the code sees only global names.
   // eslint-disable-next-line no-eval -- running the student's code is this function's job
   const evaluateGlobally = eval;
-  if (round !== undefined) {
-    const counted = withRounds(expression, ROUND_CALL);
-    const code = `(function (typekvRound) { return ${counted}\n})\n//# sourceURL=${file}`;
-    return (evaluateGlobally(code) as (called: () => void) => unknown)(round);
+  if (step !== undefined) {
+    instrumented.set(file, expression);
+    const code = `(function (${STEP}) { return ${withSteps(expression)}\n})\n//# sourceURL=${file}`;
+    return (evaluateGlobally(code) as (called: Step) => unknown)(step);
   }
   return evaluateGlobally(`${expression}\n//# sourceURL=${file}`) as unknown;
 }
 
-/** Maps a place in a stack trace to its place in `code`, a result of `toJavaScript` that this thread has evaluated. */
-export function placesBeforeEvaluation(code: string): (place: CodePlace) => CodePlace {
-  return round === undefined ? (place) => place : placesWithoutRounds(code, ROUND_CALL);
+/** Maps a place in a stack trace of this thread to its place before `countSteps` has changed the file's code. */
+export function placeBeforeSteps(file: string, place: CodePlace): CodePlace {
+  const code = instrumented.get(file);
+  return code === undefined ? place : placeWithoutSteps(code, place);
 }
 
 /** The compiled code. Each line of the source stays on its line. */

@@ -1,29 +1,7 @@
-import { eventCounter, readStack, spinReporter, withRounds } from './watch-loops';
+import { STEP, withSteps } from './count-work';
+import { eventCounter, readStack, workCounter } from './watch-loops';
 
-const CODE = `let sum = 0;
-for (const a of [1, 2]) for (const b of [1, 2]) sum += a * b;
-outer: while (true) {
-  do sum++; while (sum < 12);
-  for (;;) { if (sum > 0) break outer; }
-}
-if (sum > 0) for (const key in { x: 1 }) sum += key.length; else sum = 0;
-sum`;
-
-test('code with calls in its loops has the same result, and each round of each loop is a call', () => {
-  let rounds = 0;
-  const run = new Function('round', `return eval(${JSON.stringify(withRounds(CODE, 'round()'))})`) as (
-    round: () => void,
-  ) => number;
-  expect(run(() => void rounds++)).toBe(13);
-  expect(rounds).toBe(2 + 4 + 1 + 3 + 1 + 1);
-});
-
-test('lines stay on their lines', () => {
-  const lines = withRounds(CODE, 'round()').split('\n');
-  expect(lines.map((line) => line.replaceAll(/[{}]|round\(\);/g, ''))).toEqual(
-    CODE.split('\n').map((line) => line.replaceAll(/[{}]/g, '')),
-  );
-});
+afterEach(() => jest.restoreAllMocks());
 
 test('a stack is read in the forms of all browsers', () => {
   const place = { file: '/labs/lab1/a.ts', line: 12, column: 5 };
@@ -37,27 +15,41 @@ test('a stack is read in the forms of all browsers', () => {
   ]);
 });
 
-describe('a run that does not yield for 30 s', () => {
-  function watch({ hasEvents }: { readonly hasEvents: boolean }): { heartbeats: number; loops: number } {
-    let nowMs = 0;
-    jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
-    jest.spyOn(globalThis, 'setInterval').mockImplementation(() => undefined as never);
-    const reported = { heartbeats: 0, loops: 0 };
-    const beats = eventCounter(1_000, () => reported.heartbeats++);
-    const round = spinReporter(beats, () => reported.loops++);
-    for (; nowMs <= 30_000; nowMs += 10) {
-      if (hasEvents) beats[0]!++;
-      round();
-    }
-    jest.restoreAllMocks();
-    return reported;
-  }
+test('a run that does not yield for 30 s sends a heartbeat per second if it has events', () => {
+  let [nowMs, heartbeats] = [0, 0];
+  jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  const beats = eventCounter(1_000, () => heartbeats++);
+  for (; nowMs <= 30_000; nowMs += 10) beats[0]!++;
+  expect(heartbeats).toBe(30);
+});
 
-  test('sends a heartbeat per second, and is not an endless loop, if it has events', () => {
-    expect(watch({ hasEvents: true })).toEqual({ heartbeats: 30, loops: 0 });
-  });
+/** Runs the body of an asynchronous function under small limits, while an hour passes at each look at the clock. */
+async function outcomeOf(body: string): Promise<string> {
+  let nowMs = 0;
+  jest.spyOn(performance, 'now').mockImplementation(() => (nowMs += 3_600_000));
+  const beats = [0];
+  const isBusy = (share: number): void => {
+    if (share >= 1) throw new Error('stopped');
+  };
+  const step = workCounter(beats, { isBusy }, { steps: 100_000, iterations: 1_000 });
+  const code = withSteps(`return (async () => { ${body}; return 'ended'; })()`);
+  const run = new Function(STEP, 'event', code) as (...values: unknown[]) => Promise<string>;
+  return run(step, () => beats[0]!++).catch((error: Error) => error.message);
+}
 
-  test('sends no heartbeat, and is an endless loop, if it has no events', () => {
-    expect(watch({ hasEvents: false })).toEqual({ heartbeats: 0, loops: 1 });
-  });
+const SEARCH = 'const all = Array(300).fill(0); for (const one of all) all.find((other) => other > one)';
+
+test.each([
+  ['ended', SEARCH],
+  ['ended', `for (let i = 0; i < 50; i++) { event(); ${SEARCH} }`],
+  ['stopped', `for (let i = 0; i < 50; i++) { ${SEARCH} }`],
+  ['stopped', 'for (let i = 0; i < 2_000; i++);'],
+  ['ended', 'let i = 0; while (i < 900) i++'],
+  ['stopped', 'const all = []; while (all.length < 900) all.push({})'],
+  ['stopped', 'for (let i = 0; i < 900; i++) await null'],
+  ['stopped', 'const both = (n) => n === 0 || (both(n - 1) && both(n - 1)); both(20)'],
+  ['stopped', 'const again = async (n) => { await null; return n && again(n - 1); }; await again(5_000)'],
+  ['stopped', 'const again = (n) => n && Promise.resolve(n - 1).then(again); await again(5_000)'],
+])('only its work decides that this code is %s: %s', async (outcome, body) => {
+  expect(await outcomeOf(body)).toBe(outcome);
 });

@@ -1,54 +1,39 @@
-import { type Node, getLineInfo } from 'acorn';
-
-import { LOOPS, parseCode } from '#grader/run/explain/find-loop';
+/**
+ * Finds an endless loop by the work that code does between two events. No clock is involved, so every machine finds the
+ * same loop at the same point of a run.
+ */
 import { stackFramesIn, standardStack } from '#harness/trace/stack-frame';
-import type { CodePlace } from '#harness/workers/loader/code-place';
-import { childrenOf } from '#harness/workers/loader/syntax-tree';
 import type { StackFrame } from '#harness/workers/pool/protocol';
 
+import type { Step } from './count-work';
+import { placeBeforeSteps } from './javascript';
+
+export interface WorkLimits {
+  /**
+   * The work of one loop, with all that it calls, between two events. Each call and each iteration is one step.
+   * Code outside of a loop, such as a recursion, gets twice as much, so that a loop is found before the code in it.
+   */
+  readonly steps: number;
+  /** The iterations of one loop. A loop that collects data would use up the memory long before its limit of steps. */
+  readonly iterations: number;
+}
+
 /**
- * Code that does not yield for this long is considered to be in an endless loop. Wall-clock time is good enough,
- * because this thread only reruns code that has already stalled once.
+ * In the largest tests, the reference needs 3 million steps, and code that searches its log linearly 280 million. One
+ * loop may visit each byte of the largest batch.
  */
-export const SPIN_MS = 2_000;
-const PAUSE_CHECK_MS = 100;
-/** The clock is read only once in this many loop iterations. */
-const ROUNDS = 16;
+const LIMITS: WorkLimits = { steps: 2e9, iterations: 2e7 };
+/** Code that continues after an `await` counts as this many steps, because a promise needs time and memory. */
+const STEPS_PER_RESUMPTION = 500;
+const STEPS_PER_HEARTBEAT = 2 ** 20;
+/** See `WorkListener.isBusy`. */
+const BUSY_SHARE = 0.1;
 
-/** Inserts `call` at the start of each loop iteration in `code`. Line numbers are preserved. */
-export function withRounds(code: string, call: string): string {
-  let result = '';
-  let end = 0;
-  for (const [at, text] of insertionsInto(code, call)) {
-    result += code.slice(end, at) + text;
-    end = at;
-  }
-  return result + code.slice(end);
-}
-
-/** Maps a place in the result of `withRounds` to its place in `code`. */
-export function placesWithoutRounds(code: string, call: string): (place: CodePlace) => CodePlace {
-  const inserted = insertionsInto(code, call).map(([at, { length }]) => ({ ...getLineInfo(code, at), length }));
-  return ({ line, column }) => {
-    for (const one of inserted) if (one.line === line && one.column < column) column -= one.length;
-    return { line, column };
-  };
-}
-
-function insertionsInto(code: string, call: string): (readonly [at: number, text: string])[] {
-  const insertions: (readonly [at: number, text: string])[] = [];
-  const visit = (node: Node): void => {
-    if (LOOPS.test(node.type)) {
-      const { body } = node as Node & { body: Node };
-      if (body.type === 'BlockStatement') insertions.push([body.start + 1, `${call};`]);
-      else insertions.push([body.start, `{${call};`], [body.end, '}']);
-    }
-    childrenOf(node).forEach(visit);
-  };
-  visit(parseCode(code));
-  // The sort is stable, so at the same position, an outer loop's insertion comes before an inner loop's. For closing
-  // insertions, the order does not matter.
-  return insertions.sort(([left], [right]) => left - right);
+export interface WorkListener {
+  /** Is called at each step from a tenth of a limit on. With a share of 1 or more, the code counts as endless. */
+  isBusy(share: number): void;
+  /** Is called regularly while code works, also without events. */
+  heartbeat?(): void;
 }
 
 /**
@@ -71,39 +56,38 @@ export function eventCounter(intervalMs: number, sendHeartbeat: () => void): Rec
   };
 }
 
-/**
- * Returns a function for each loop iteration, which says for how many milliseconds the code has neither yielded nor
- * reached another event. To save time, it says 0 in most iterations.
- *
- * @param beats see `eventCounter`
- */
-export function spinClock(beats: Record<number, number>): () => number {
-  let pausedAt = performance.now();
+/** @param beats see `eventCounter` */
+export function workCounter(beats: Record<number, number>, listener: WorkListener, limits = LIMITS): Step {
   let events = beats[0];
-  let rounds = 0;
-  setInterval(() => (pausedAt = performance.now()), PAUSE_CHECK_MS);
-  return () => {
-    if (++rounds % ROUNDS !== 0) return 0;
-    if (beats[0] !== events) [events, pausedAt] = [beats[0], performance.now()];
-    return performance.now() - pausedAt;
+  let [work, workAtEvent, nextHeartbeat] = [0, 0, STEPS_PER_HEARTBEAT];
+  let hasResumed = true;
+  const noteResumption = (): void => void (hasResumed = true);
+  return (iteration = 0, workAtStart = Infinity) => {
+    if (beats[0] !== events) [events, workAtEvent] = [beats[0], work];
+    work++;
+    if (hasResumed) {
+      hasResumed = false;
+      work += STEPS_PER_RESUMPTION;
+      // This callback runs when the code has given way, before the code's own callbacks that are queued later.
+      void Promise.resolve().then(noteResumption);
+    }
+    if (work >= nextHeartbeat) {
+      nextHeartbeat = work + STEPS_PER_HEARTBEAT;
+      listener.heartbeat?.();
+    }
+    const ofLoop = work - Math.max(workAtStart, workAtEvent);
+    const share = Math.max(iteration / limits.iterations, Math.max(ofLoop, (work - workAtEvent) / 2) / limits.steps);
+    if (share >= BUSY_SHARE) listener.isBusy(share);
+    return work;
   };
 }
 
-/**
- * A callback for `withRounds` that reports the stack of an endless loop once. A browser thread's stack cannot be
- * inspected from outside, but the thread can send a message while it spins.
- */
-export function spinReporter(
-  beats: Record<number, number>,
-  report: (stack: readonly StackFrame[]) => void,
-): () => void {
-  const spinningMs = spinClock(beats);
-  let isReported = false;
-  return () => {
-    if (isReported || spinningMs() < SPIN_MS) return;
-    isReported = true;
-    report(readStack(new Error().stack ?? '').slice(1));
-  };
+/** The stack of the instrumented code that is running, with the columns that the code had before. */
+export function runningStack(): readonly StackFrame[] {
+  return readStack(new Error().stack ?? '').map((frame) => {
+    const { column } = placeBeforeSteps(frame.file, { line: frame.line, column: frame.column - 1 });
+    return { ...frame, column: column + 1 };
+  });
 }
 
 export function readStack(stack: string): readonly StackFrame[] {

@@ -14,7 +14,7 @@ export type ToWorker<Task> =
   | { readonly kind: 'abandon' };
 
 export type FromWorker<Result> =
-  /** A heartbeat, sent once per second. Code that neither yields nor reaches another event sends none. */
+  /** A heartbeat. Code that neither yields nor reaches another event sends one only after `watch loops`. */
   | { readonly kind: 'alive' }
   /** The stack of code that does not yield. Sent only after `watch loops`. */
   | { readonly kind: 'spinning'; readonly stack: readonly StackFrame[] }

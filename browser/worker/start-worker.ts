@@ -3,8 +3,9 @@ import type { GradeTask, TaskResult } from '#grader/worker/task';
 import { describeThrown } from '#harness/simulation/failure-from';
 
 import { writeFiles } from '#browser/host/file-system';
-import { callInLoops } from '#browser/host/javascript';
-import { eventCounter, spinReporter } from '#browser/host/watch-loops';
+import { countSteps } from '#browser/host/javascript';
+import { withCorrectColumns } from '#browser/host/source-columns';
+import { eventCounter, runningStack, workCounter } from '#browser/host/watch-loops';
 
 import type { FromWorker, ToWorker } from './messages';
 import { prepareWorker } from './prepare-worker';
@@ -22,10 +23,20 @@ export function startWorker(): void {
   listen('message', ({ data }: MessageEvent<ToWorker<GradeTask>>) => {
     if (data.kind === 'files') writeFiles(data.files);
     else if (data.kind === 'abandon') abandoned = true;
-    else if (data.kind === 'watch loops')
-      callInLoops(spinReporter(beats, (stack) => post({ kind: 'spinning', stack })));
+    else if (data.kind === 'watch loops') watchLoops();
     else void serve(data.task);
   });
+
+  /** A thread's stack cannot be inspected from outside, but the thread can send it while it spins. */
+  function watchLoops(): void {
+    let isReported = false;
+    const isBusy = (share: number): void => {
+      if (isReported || share < 1) return;
+      isReported = true;
+      post({ kind: 'spinning', stack: runningStack() });
+    };
+    countSteps(workCounter(beats, { isBusy, heartbeat: () => post({ kind: 'alive' }) }));
+  }
 
   async function serve(task: GradeTask): Promise<void> {
     abandoned = false;
@@ -35,7 +46,7 @@ export function startWorker(): void {
         abandoned: () => abandoned,
         report: (progress) => post({ kind: 'progress', progress }),
       });
-      post({ kind: 'done', result });
+      post({ kind: 'done', result: withCorrectColumns(result) });
     } catch (error) {
       post({ kind: 'broken', message: describeThrown(error) });
     }

@@ -1,4 +1,3 @@
-import { columnCorrector } from '#browser/host/source-columns';
 import type { End } from '#cli/debug/messages';
 import { optionsToFind } from '#grader/catalogue/extra-tests';
 import { type TestedSolution, shownFailure } from '#grader/worker/run-task';
@@ -22,5 +21,5 @@ export function endOf(
   const isDoubtful = (property === 'liveness' && decisions.length > 0) || hasUndeclaredFault(test, decisions);
   // A saved test would not find a graded test that needs an option such as `--course`.
   const canBeTest = !isDoubtful && verdict !== 'unknown' && optionsToFind(test.id, course)?.length === 0;
-  return { verdict, property, message: columnCorrector()(message) + (isDoubtful ? `\n${DOUBT}` : ''), canBeTest };
+  return { verdict, property, message: message + (isDoubtful ? `\n${DOUBT}` : ''), canBeTest };
 }

@@ -1,4 +1,3 @@
-import { columnCorrector } from '#browser/host/source-columns';
 import type { Course } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { reportData } from '#grader/output/report-data';
@@ -29,6 +28,5 @@ export async function reportOf(
   const run = TestRun.explained(test, failed.seed, explained, new CpuBudget('test', Infinity));
   run.guess = guess;
   const solution = { name: 'labs', folder: solutionFolder(failed.folders) };
-  const shown = { ...explained, message: columnCorrector()(explained.message) };
-  return reportData(run, shown, undefined, { course, solution, assumed: new Set() });
+  return reportData(run, explained, undefined, { course, solution, assumed: new Set() });
 }

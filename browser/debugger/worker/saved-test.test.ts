@@ -24,9 +24,20 @@ test('a saved test is a program that says what each decision did, whatever the t
   } as const;
   const end = { verdict: 'violation', property: 'a */ b', message: '', canBeTest: true } as const;
   const { name, text } = savedTest({ replay, title: "A 'node'", end, did: ['1 ms: put "x\n*/" is lost'] }, EDITION);
-  expect(toJavaScript(name, text)).toContain('reports/lab2aa-simulated-elections-saved-test.replay.json');
+  expect(toJavaScript(name, text)).toMatch(/reports\/lab2aa-simulated-elections-debugged-\w+-test\.replay\.json/);
   expect(text).toContain(`  // 1 ms: put "x * /" is lost\n  { step: 7, do: 'drop', event: 'store 1 → store 2' },`);
-  expect(text).toContain('npx jest labs/lab2a/simulated-elections-debugged.test.ts');
+  expect(text).toContain(`npx jest labs/lab2a/${name}`);
+});
+
+test('saved tests of different runs share no file, and the same run keeps its name', () => {
+  const end = { verdict: 'violation', property: 'durability', message: '', canBeTest: true } as const;
+  const filesOf = (seed: number, step: number): readonly string[] => {
+    const decisions: DecisionAt[] = [{ step, do: 'pause', store: 1 }];
+    const replay = { schema: 1, test: 'lab2b/partitions', seed, variation: { decisions } } as const;
+    const { name, text } = savedTest({ replay, title: 'A test', end, did: ['paused'] }, EDITION);
+    return [name, ...text.match(/reports\/[\w.-]+/g)!];
+  };
+  expect(new Set([filesOf(1, 7), filesOf(2, 7), filesOf(1, 8), filesOf(1, 7)].flat()).size).toBe(3 * 3);
 });
 
 test.each([

@@ -1,6 +1,7 @@
 import type { End, NamedFile } from '#cli/debug/messages';
 import type { Course } from '#grader/catalogue/course';
 import type { ReplayFile } from '#grader/run/plan/replay-file';
+import { combineHashes } from '#harness/trace/hash';
 
 import { literal } from './literal';
 
@@ -17,14 +18,14 @@ export interface TestedRun {
  * bug is fixed.
  */
 export function savedTest({ replay, title, end, did }: TestedRun, course: Course): NamedFile {
-  const [part = '', name = ''] = replay.test.split('/');
+  const [part = ''] = replay.test.split('/');
   // A test of the production suite belongs to no part, and so has no folder in labs/. Use the first part's folder then.
   const { folder } = course.part(part) ?? course.parts[0]!;
   const { decisions = [], ...variation } = replay.variation;
-  const file = `${name}-debugged.test.ts`;
+  const file = `${savedName(replay)}.test.ts`;
   const lines = decisions.flatMap((decision, i) => [`  // ${inComment(did[i]!)}`, `  ${literal(decision)},`]);
   const fields = Object.entries(variation).map(([field, value]) => `${field}: ${literal(value)}`);
-  const base = `reports/${part}-${name}-saved-test`;
+  const base = `reports/${savedName(replay)}-test`;
   const passes =
     decisions.length === 0
       ? "const passes = result?.verdict === 'pass';"
@@ -64,6 +65,11 @@ test(${literal(title)}, () => {
 }, 60_000);
 `;
   return { name: file, text };
+}
+
+/** The name of a saved run, without an extension. It has a hash of the run, so that no other run replaces the file. */
+export function savedName(replay: ReplayFile): string {
+  return `${replay.test.replace('/', '-')}-debugged-${combineHashes([JSON.stringify(replay)]).slice(0, 6)}`;
 }
 
 /** Escapes a text so that it cannot end the comment in which it is placed. */

@@ -34,7 +34,7 @@ import { reportOf } from './explain';
 import { watchFor } from './goals';
 import { ALL_NODES, type ShownNodes, namedMoment, namedTrace, shownNodes } from './node-names';
 import { linkStates, pendingEvents, withOffers } from './offers';
-import { savedTest } from './saved-test';
+import { savedName, savedTest } from './saved-test';
 import { search } from './search';
 import { shorten } from './shorten';
 import { SteppedRun, type SteppedRunOptions } from './stepped-run';
@@ -161,7 +161,7 @@ export class WorkerSession {
     const variation = { steps: {}, settings: drawSettings(test, seed), ...this.options.variation, decisions };
     const replay: ReplayFile = { schema: 1, test: test.id, seed, variation };
     if (form === 'test') return this.saveTest(replay);
-    return { name: `${test.id.replace('/', '-')}-debugged.replay.json`, text: `${JSON.stringify(replay, null, 2)}\n` };
+    return { name: `${savedName(replay)}.replay.json`, text: `${JSON.stringify(replay, null, 2)}\n` };
   }
 
   /** Generates the student's test, with only the decisions that the failure needs. */

@@ -1,11 +1,9 @@
-import { callInLoops } from '#browser/host/javascript';
-import { SPIN_MS, readStack, spinClock } from '#browser/host/watch-loops';
+import { countSteps } from '#browser/host/javascript';
+import { runningStack, workCounter } from '#browser/host/watch-loops';
 import { describeDeath } from '#grader/run/explain/describe-death';
-import { crash } from '#harness/verdict/verdict';
+import { hostTurn } from '#harness/simulation/yield';
+import { type Failure, crash } from '#harness/verdict/verdict';
 import { SPIN_CPU_SECONDS } from '#harness/workers/pool/protocol';
-
-/** The debugger repeats a run for most moves. So a loop that was stopped before gets only this time. */
-const KNOWN_LOOP_MS = 200;
 
 /**
  * Makes an endless loop in the code that is compiled from now on end its run, as a failure with the loop's line. The
@@ -14,22 +12,26 @@ const KNOWN_LOOP_MS = 200;
  * @param beats see `SimulationOptions.beats`
  */
 export function stopLoops(beats: Record<number, number>, isSolution: (file: string) => boolean): void {
-  const spinningMs = spinClock(beats);
-  const known = new Set<string | undefined>();
+  // The debugger repeats a run for most moves. So a loop that was stopped before is stopped as soon as it is busy.
+  const known = new Set<string>();
   let lookedAt: number | undefined;
-  callInLoops(() => {
-    const milliseconds = spinningMs();
-    // Finding the loop takes time, so it is done once for each limit.
-    const limit = [SPIN_MS, KNOWN_LOOP_MS].find((one) => milliseconds >= one);
-    if (limit === undefined || (limit === KNOWN_LOOP_MS && lookedAt === beats[0])) return;
-    const stack = readStack(new Error().stack ?? '');
-    const spin = describeDeath({ kind: 'spinning', stack }, { isSolution, spinCpuSeconds: SPIN_CPU_SECONDS });
-    const loop = spin.cause?.name;
-    if (limit === KNOWN_LOOP_MS && !known.has(loop)) return void (lookedAt = beats[0]!);
-    known.add(loop);
-    const where =
-      loop === undefined ? '' : ` It was in the loop that begins at ${loop}, which is very slow or endless.`;
-    const message = `The solution ran for ${SPIN_MS / 1000} s without a pause.${where}`;
+  const isBusy = (share: number): void => {
+    // Finding the loop takes time, so below the limit it is done only once per event.
+    if (share < 1 && lookedAt === beats[0]) return;
+    const death = { kind: 'spinning', stack: runningStack() } as const;
+    const spin = describeDeath(death, { isSolution, spinCpuSeconds: SPIN_CPU_SECONDS });
+    const message = `The solution did too much work without a pause.${whereItSpins(spin)}`;
+    if (share < 1 && !known.has(message)) return void (lookedAt = beats[0]!);
+    known.add(message);
+    // Each further step fails too, because the code may catch the error. Once it has ended, the count starts again.
+    void hostTurn().then(() => beats[0]!++);
     throw crash(spin.property, message, { cause: spin.cause, stack: spin.stack });
-  });
+  };
+  countSteps(workCounter(beats, { isBusy }));
+}
+
+function whereItSpins({ cause, stack: [frame] = [] }: Failure): string {
+  if (cause?.name !== undefined)
+    return ` It was in the loop that begins at ${cause.name}, which is very slow or endless.`;
+  return frame === undefined ? '' : ` It was at ${frame.file}:${frame.line}, which may call itself without end.`;
 }

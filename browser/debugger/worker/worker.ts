@@ -3,6 +3,7 @@ import { Course } from '#grader/catalogue/course';
 import { describeThrown } from '#harness/simulation/failure-from';
 import type { Answer, DebuggedRun, FromDebugger, Question, ToDebugger } from '#cli/debug/messages';
 import { writeFiles } from '#browser/host/file-system';
+import { withCorrectColumns } from '#browser/host/source-columns';
 import { prepareWorker } from '#browser/worker/prepare-worker';
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
 import { testById } from '#grader/catalogue/suites';
@@ -39,7 +40,7 @@ export function startDebuggerWorker(): void {
 async function answerOne(question: number, asked: Question): Promise<void> {
   if (question !== latest) return;
   try {
-    post({ question, ...(await answer(question, asked)) });
+    post({ question, ...withCorrectColumns(await answer(question, asked)) });
   } catch (error) {
     const message = describeThrown(error);
     post({ question, kind: 'refused', message: `The debugger itself failed: ${message}` });

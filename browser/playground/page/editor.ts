@@ -1,6 +1,6 @@
 import { indentWithTab, isolateHistory } from '@codemirror/commands';
 import { javascript } from '@codemirror/lang-javascript';
-import { Annotation, EditorState, type Extension, type StateEffect, Transaction } from '@codemirror/state';
+import { Annotation, EditorState, type Extension, type StateEffect, type Transaction } from '@codemirror/state';
 import { EditorView, keymap } from '@codemirror/view';
 import { basicSetup } from 'codemirror';
 
@@ -41,13 +41,6 @@ export interface EditorOptions {
   readonly run: () => void;
   /** Called when the cursor has moved, or another file is shown. */
   readonly moved: () => void;
-}
-
-interface OutsideChange {
-  /** The file's text before the change. It is used only if the file has not been opened in the editor yet. */
-  readonly before: string;
-  readonly after: string;
-  readonly canUndo: boolean;
 }
 
 /** An editor for several files. Each keeps its own history and selection. */
@@ -122,30 +115,21 @@ export class Editor {
    * @param before the previous text, used only if the file has not been opened yet
    */
   replace(path: string, before: string, after: string): void {
-    this.change(path, { before, after, canUndo: true });
-  }
-
-  /** Shows the text that another tab has saved. Undo takes back only the edits of this tab. */
-  follow(path: string, text: string): void {
-    this.change(path, { before: text, after: text, canUndo: false });
+    const state = path === this.path ? this.view.state : (this.states.get(path) ?? this.stateOf(before));
+    const changes = textDifference(state.doc.toString(), after);
+    const transaction = state.update({
+      changes,
+      // Undo must not join this change with an edit that the user made just before.
+      annotations: [FROM_OUTSIDE.of(true), isolateHistory.of('full')],
+    });
+    if (path === this.path) this.view.dispatch(transaction);
+    else this.states.set(path, transaction.state);
   }
 
   /** Drops the text and the history of a deleted file. It must not be the open file. */
   forget(path: string): void {
     this.states.delete(path);
     this.scrolled.delete(path);
-  }
-
-  private change(path: string, { before, after, canUndo }: OutsideChange): void {
-    const state = path === this.path ? this.view.state : (this.states.get(path) ?? this.stateOf(before));
-    const changes = textDifference(state.doc.toString(), after);
-    const transaction = state.update({
-      changes,
-      // Undo must not join this change with an edit that the user made just before.
-      annotations: [FROM_OUTSIDE.of(true), Transaction.addToHistory.of(canUndo), isolateHistory.of('full')],
-    });
-    if (path === this.path) this.view.dispatch(transaction);
-    else this.states.set(path, transaction.state);
   }
 
   private stateOf(text: string): EditorState {

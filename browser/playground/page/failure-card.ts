@@ -50,7 +50,9 @@ export function failureCard(
     element('p', { class: 'verdict' }, verdictLabel(test, view)),
   );
   if (view !== undefined) card.append(...explanation(test, view, report, actions));
-  if (details !== undefined) card.append(help(details.help, actions), ...runButtons(details, actions));
+  // Code that does not load fails every test, so the lesson and the hint about this test would mislead.
+  if (details !== undefined && test.failure?.rule !== 'does not load') card.append(help(details.help, actions));
+  if (details !== undefined) card.append(...runButtons(details, actions));
   card.append(button('Run only this test', { title: test.id }, () => actions.run(test.id)));
   return card;
 }
@@ -118,7 +120,7 @@ export function loopCard(place: string, { show }: FailureActions): HTMLElement {
     'section',
     { class: 'card warning', 'aria-label': 'Loop' },
     element('h2', {}, 'The code may be in an endless loop'),
-    element('p', {}, 'A test has run for seconds without a pause, at ', ...linkedText(place, show), '.'),
+    element('p', {}, 'A test has done too much work without a pause, at ', ...linkedText(place, show), '.'),
   );
 }
 

@@ -15,7 +15,7 @@ import { PlaygroundGrading, loadGrader } from './grading';
 import type { MarkedLine, Place } from './linked-text';
 import { Divider } from './panes/divider';
 import { parseHash, readBookmark, saveBookmark } from './tasks/bookmark';
-import { type GradedWork, PassedTests, fingerprint } from './tasks/passed-tests';
+import { type GradedWork, PassedTests, fingerprint, isResultKey } from './tasks/passed-tests';
 import { type Task, type Tasks, type Work, lineOfStub } from './tasks/task';
 import { TaskPane } from './tasks/task-pane';
 import { TypeChecker } from './type-checker';
@@ -178,6 +178,7 @@ export class Playground {
     addEventListener('storage', ({ key }) => {
       const path = key === null ? undefined : pathOf(key);
       if (key === null || path !== undefined) this.refresh(path === undefined ? undefined : [path]);
+      else if (isResultKey(key)) this.refresh([]);
     });
     // Refresh when the page becomes visible again: it gets no storage events while it is frozen or in the back/forward
     // cache.
@@ -254,7 +255,7 @@ export class Playground {
   }
 
   /**
-   * Shows what other tabs have saved.
+   * Shows the files and the results that other tabs have saved.
    * @param paths `undefined` for all files
    */
   private refresh(paths: readonly string[] | undefined): void {
@@ -264,11 +265,14 @@ export class Playground {
         this.removed(path);
         continue;
       }
-      this.editor.follow(path, this.files.read(path));
+      // Undo takes this change back too. Skipping it would mix two texts into one that never existed.
+      this.editor.replace(path, this.files.read(path), this.files.read(path));
       this.changed(path);
       // Rebuild the row of file tabs, because the file may be new.
       if (this.editor.path !== '') this.openFile(this.editor.path);
     }
+    this.passed.refresh();
+    this.tasks.showProgress();
     this.warn();
   }
 

@@ -1,4 +1,3 @@
-import { columnCorrector } from '#browser/host/source-columns';
 import { EDITION } from '#grader/catalogue/course';
 import { nextStep } from '#grader/next/next-step';
 import { sectionName } from '#grader/next/page-section';
@@ -48,12 +47,7 @@ export async function gradePart(
     solution: findSolution('labs', EDITION),
     assumed: selection.assumed,
   };
-  const correct = columnCorrector();
-  const corrected = (test: TestResult): TestResult =>
-    test.failure === undefined
-      ? test
-      : { ...test, failure: { ...test.failure, message: correct(test.failure.message) } };
-  const resultOf = (run: TestRun): TestResult => corrected(testResult(run, { code, reportOf: () => null }));
+  const resultOf = (run: TestRun): TestResult => testResult(run, { code, reportOf: () => null });
   const budget = gradeBudget(simulated.tests);
   const shareDone = progressOf(simulated);
   const folders = foldersFor(code.solution, selection.parts, selection.assumed);
@@ -76,8 +70,8 @@ export async function gradePart(
     reportOf: () => null,
   });
   return {
-    result: { ...parts[0]!, tests: parts[0]!.tests.map(corrected) },
-    failures: describeFailures(parts[0]!.tests, runs, code, correct),
+    result: parts[0]!,
+    failures: describeFailures(parts[0]!.tests, runs, code),
     order: orderOf(parts[0]!.tests),
     elsewhere: elsewhere(selection),
     sample: await samplePassedRun(pool, folders, runs),
@@ -119,14 +113,12 @@ function describeFailures(
   tests: readonly TestResult[],
   runs: readonly TestRun[],
   code: GradedCode,
-  correctColumns: (message: string) => string,
 ): GradeOutcome['failures'] {
   const details = reasonsOf(tests, code.course)
     .flat()
     .map((failed): readonly [string, FailureDetails] => {
       const run = runs.find(({ test }) => test.id === failed.id)!;
-      const data = run.explanation && visibleTexts(reportData(run, run.explanation, seedOf(run), code));
-      const report = data && { ...data, message: correctColumns(data.message) };
+      const report = run.explanation && visibleTexts(reportData(run, run.explanation, seedOf(run), code));
       return [failed.id, { help: helpFor(failed, code), report, run: failedRun(run) }];
     });
   return Object.fromEntries(details);

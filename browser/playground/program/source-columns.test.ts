@@ -3,14 +3,14 @@
  * Method: find a word in the compiled code, as a stack trace would, and compare with its place in the source.
  */
 import { writeFiles } from '#browser/host/file-system';
-import { columnCorrector } from '#browser/host/source-columns';
+import { withCorrectColumns } from '#browser/host/source-columns';
 import { onSourceLines } from '#browser/host/source-layout';
 import { precompile } from '#browser/playground/types/precompile';
 import { precompiledFiles } from '#cli/debug/precompiled';
 
 function correctorFor(source: string): (message: string) => string {
   writeFiles(precompiledFiles('/typekv/labs', { 'lab1/a.ts': precompile('labs/lab1/a.ts', source) }));
-  return columnCorrector();
+  return withCorrectColumns;
 }
 
 function placeOfNew(text: string): string {

@@ -59,7 +59,7 @@ export function describeDeath(death: Death, options: DescribeDeathOptions): Fail
     case 'spinning':
       return describeSpin(stackOfLoop(death, options.isSolution).map(withPath), options);
     case 'silent': {
-      const known = death.seconds < SPIN_CPU_SECONDS ? `\n${SILENT_SOON}` : '';
+      const known = options.spinCpuSeconds < SPIN_CPU_SECONDS ? `\n${SILENT_SOON}` : '';
       return {
         verdict: 'crash',
         property: 'spinning',

@@ -103,6 +103,46 @@ describeInBrowser('the results in the playground', () => {
     expect(await step().textContent()).toBe('1');
   });
 
+  test('a task without tests gets no tick', async () => {
+    page = await site.openTab({ path: 'playground.html#lab5d/task-4', without: ['grader.js'] });
+    await page.getByText('This task has no tests of its own').waitFor();
+    await page.getByRole('textbox', { name: 'Code' }).pressSequentially('anything');
+    await page.getByText('Saved in this browser').waitFor();
+    expect(await page.getByRole('group', { name: 'Tasks' }).textContent()).not.toContain('✓');
+  });
+
+  test('a second tab gains and loses the ticks of the first one', async () => {
+    const other = await site.openTab({ path: 'playground.html#lab1/task-1', without: ['grader.js'] });
+    page = await site.openTab({ path: 'playground.html#lab1/task-1' });
+    const untilStep = (text: string): Promise<void> =>
+      other.getByRole('group', { name: 'Tasks' }).getByText(text, { exact: true }).waitFor({ timeout: 20_000 });
+    for (const [code, step] of [
+      [SOLUTION['standalone-storage.ts']!, '1 ✓'],
+      ['// other code', '1'],
+    ] as const) {
+      await page.getByRole('button', { name: 'Task 1:' }).click();
+      await paste(page, 'standalone-storage.ts', code);
+      await press('Test this task');
+      await points().waitFor();
+      await untilStep(step);
+    }
+  });
+
+  test('the message and the story of a thrown error have the same column', async () => {
+    page = await site.openTab({ path: 'playground.html#lab1/task-1' });
+    const code = "export class StandaloneStorage {\n  constructor() {\n        throw new Error('here');\n  }\n}";
+    await paste(page, 'standalone-storage.ts', code);
+    await press('Test this task');
+    await points().waitFor();
+    const shown = await results().textContent();
+    await openTrace();
+    const trace = page.frameLocator('#report iframe');
+    await trace.locator('#trace[open]').waitFor();
+    const places = `${shown} ${await trace.locator('body').textContent()}`.match(/storage\.ts:3:\d+/g);
+    expect(places!.length).toBeGreaterThan(1);
+    expect([...new Set(places)]).toEqual(['storage.ts:3:15']);
+  });
+
   test('a failure has the printed lines, and the column of its throw', async () => {
     page = await site.openTab({ path: 'playground.html#lab1/task-1' });
     const mistake = "console.log('<b>seen</b>', 7);\n    throw new Error('here');";
@@ -221,5 +261,6 @@ describeInBrowser('the results in the playground', () => {
     expect(await results().textContent()).not.toContain('no points');
     const card = page.getByRole('region', { name: 'Test', exact: true });
     expect(await card.textContent()).toMatch(/^The code does not load.*standalone-storage\.ts:2:/s);
+    expect(await card.getByRole('link').allTextContents()).toEqual([]);
   });
 });

@@ -96,6 +96,21 @@ describeInBrowser('written code in the playground', () => {
     expect(await codeIn(active)).toBe(`\n${SENTENCE}`);
   });
 
+  test('after both tabs have pasted over a file, undo goes back through the texts that it had', async () => {
+    const [one, other] = [await openTab(), await openTab()];
+    const texts = ['// zero', '// the first text', '// a second, longer one'];
+    for (const [i, text] of texts.entries()) {
+      await paste(i === 1 ? one : other, 'raw-api.ts', text);
+      await (i === 1 ? other : one).getByText('open in another tab').waitFor();
+      await showRequests(one);
+      for (const tab of [one, other]) await untilShown(tab, text);
+    }
+    for (const earlier of [texts[1], texts[0]]) {
+      await one.getByRole('textbox', { name: 'Code' }).press('Control+z');
+      expect(await codeIn(one)).toBe(earlier);
+    }
+  });
+
   test('a student adds, renames and deletes a file of their own, and another tab follows', async () => {
     const [other, tab] = [await openTab(), await openTab()];
     const choose = async (action: string, name?: string): Promise<void> => {

@@ -7,6 +7,10 @@ import { type Part, partsLoadedBy } from '#kit/parts';
  */
 const PREFIX = 'typekv-playground-passed/';
 
+export function isResultKey(key: string): boolean {
+  return key.startsWith(PREFIX);
+}
+
 /** What a grade of a part depends on. */
 export interface GradedWork {
   readonly files: Files;
@@ -26,12 +30,19 @@ export function fingerprint(part: Part, { files, assumes }: GradedWork): string 
 
 /** Remembers which tests passed in their last run, and with which code, also across a reload. */
 export class PassedTests {
-  private readonly passed: Map<string, string | null>;
+  private passed = new Map<string, string | null>();
 
   /** @param storage `undefined` if the browser's storage is unavailable */
   constructor(private readonly storage: Storage | undefined) {
-    const keys = Object.keys(storage ?? {}).filter((key) => key.startsWith(PREFIX));
-    this.passed = new Map(keys.map((key) => [key.slice(PREFIX.length), storage!.getItem(key)]));
+    this.refresh();
+  }
+
+  /** Loads the stored results, which include those of other tabs. */
+  refresh(): void {
+    const { storage } = this;
+    if (storage === undefined) return;
+    const keys = Object.keys(storage).filter(isResultKey);
+    this.passed = new Map(keys.map((key) => [key.slice(PREFIX.length), storage.getItem(key)]));
   }
 
   /** The tests that passed in their last run, with any code. */

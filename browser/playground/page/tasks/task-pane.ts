@@ -99,10 +99,11 @@ export class TaskPane {
     const hasAdvanced = current > this.current && current > this.shown;
     this.current = current;
     if (!hasAdvanced) return this.showProgress();
-    const done = current === this.shown + 1 ? `“${before.title}”` : 'the tasks before this one';
-    if (isTyping) this.show(current);
-    else this.choose(current);
-    if (!isTyping) this.news.textContent = `✓ You have done ${done}.`;
+    const areAllDone = current > this.shown + 1 && this.tasks.slice(0, current).every((task) => isDone(task, work));
+    const done = areAllDone ? 'the tasks before this one' : `“${before.title}”`;
+    if (isTyping) return this.show(current);
+    this.choose(current);
+    if (isDone(before, work)) this.news.textContent = `✓ You have done ${done}.`;
   }
 
   /** Removes the ticks that other code has earned. Call it after each change of the code. */
@@ -139,7 +140,7 @@ export class TaskPane {
     return element('div', { class: 'box note' }, element('p', { class: 'box-title' }, title), rendered(html, page));
   }
 
-  private showProgress(): void {
+  showProgress(): void {
     const work = this.options.work();
     for (const [position, task] of this.tasks.entries()) {
       const step = this.steps.children[position]!;

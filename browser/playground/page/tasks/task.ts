@@ -40,10 +40,15 @@ export interface Work {
   readonly hasBegun: boolean;
 }
 
-/** A task is done if its tests pass. A task without tests is done if the work has begun, and its stubs are replaced. */
-export function isDone(task: Task, { passed, files, hasBegun }: Work): boolean {
-  if (task.tests.length > 0) return task.tests.every(({ id }) => passed.has(id));
-  return hasBegun && Object.values(files).every((text) => lineOfStub(task, text) === undefined);
+/** A task is done if its tests pass. Nothing shows that a task without tests is done. */
+export function isDone({ tests }: Task, { passed }: Work): boolean {
+  return tests.length > 0 && tests.every(({ id }) => passed.has(id));
+}
+
+/** The student can leave a task without tests once the work has begun, and its stubs are replaced. */
+function isOpen(task: Task, work: Work): boolean {
+  if (task.tests.length > 0) return !isDone(task, work) && !wasDone(task, work);
+  return !work.hasBegun || Object.values(work.files).some((text) => lineOfStub(task, text) !== undefined);
 }
 
 /** Whether the tests of a task passed in their last run, and its stubs have not returned since. */
@@ -58,7 +63,7 @@ export function wasDone({ tests, stubs }: Task, { passedLast, files }: Work): bo
  * before it. They lose their ticks, but the student is not sent back to them.
  */
 export function currentTask(tasks: readonly Task[], work: Work): number {
-  const open = tasks.findIndex((task) => !isDone(task, work) && !wasDone(task, work));
+  const open = tasks.findIndex((task) => isOpen(task, work));
   return open < 0 ? tasks.length - 1 : open;
 }
 

@@ -1,0 +1,78 @@
+/**
+ * Goal: the debugger shows the line of code that never ends, and accuses no other code, however slow the machine is.
+ * Method: add a statement to a correct solution, and open its run with a clock that jumps whenever it is read.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+
+import { type Browser, type Page, chromium } from 'playwright-core';
+
+import { debuggerPrograms } from '#browser/build/debugger-programs';
+import { renderDebugger } from '#cli/debug/html/page';
+import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
+import { PROJECT_ROOT } from '#grader/root';
+import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+
+const FOLDER = '/typekv/labs/lab2a';
+const JUMPING_CLOCK = "'use strict'; { let nowMs = 0; performance.now = () => (nowMs += 3000); }";
+const HELPERS = `
+function sum(count: number): number { let all = 0; for (let i = 0; i < count; i++) all += i; return all; }
+function attempt(): never { throw 'again'; }`;
+
+describeInBrowser('the debugger, on a very slow machine', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'typekv-loops-'));
+  const files = sourcesIn(join(PROJECT_ROOT, 'reference', 'lab2a'));
+  const lines = files['election.ts']!.split('\n');
+  const at = lines.findIndex((line) => line.includes('state.vote === 0 || state.vote === message.from'));
+  const place = `labs/lab2a/election.ts:${at + 1}`;
+  let browser: Browser;
+
+  async function openWith(statement: string): Promise<Page> {
+    const election = lines.toSpliced(at, 0, statement).join('\n') + HELPERS;
+    const own = below(FOLDER, { ...files, 'election.ts': election });
+    const all = { ...below('/typekv', givenSources(PROJECT_ROOT)), ...own };
+    const run = {
+      testId: 'lab2aa/simulated-elections',
+      seed: 1,
+      variation: {},
+      folders: { lab2a: FOLDER },
+      files: all,
+    };
+    const programs = await debuggerPrograms();
+    const file = join(folder, 'debugger.html');
+    writeFileSync(file, renderDebugger({ run, ...programs, worker: JUMPING_CLOCK + programs.worker }));
+    const page = await browser.newPage();
+    page.setDefaultTimeout(120_000);
+    await page.goto(pathToFileURL(file).href);
+    await page.locator('main[aria-busy="false"]').waitFor({ state: 'attached' });
+    return page;
+  }
+
+  beforeAll(async () => (browser = await chromium.launch(CHROMIUM)));
+  afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
+  afterAll(async () => {
+    await browser.close();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  test('a long loop that ends is no failure', async () => {
+    const page = await openWith('sum(1_000_000);');
+    expect(await page.textContent('main')).toContain('The test passes.');
+  });
+
+  test.each([
+    ['the loop that begins at', 'while (true) {}'],
+    ['the loop that begins at', 'for (const all = []; ; ) all.push({ to: message.from, entries: [] });'],
+    ['the loop that begins at', 'for (;;) sum(10_000);'],
+    ['the loop that begins at', 'for (;;) try { attempt(); } catch {}'],
+    ['the loop that begins at', 'void (async () => { for (;;) await null; })();'],
+    ['It was at', 'const again = async (): Promise<void> => { await null; return again(); }; void again();'],
+  ])('the run ends with "%s" its line: %s', async (words, statement) => {
+    const page = await openWith(statement);
+    expect(await page.textContent('#why-line')).toContain(`${words} ${place},`);
+    await page.getByRole('button', { name: 'Open the run' }).click();
+    await page.getByText('The run ends here: crash, spinning.').waitFor();
+  });
+});
