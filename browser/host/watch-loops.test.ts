@@ -53,3 +53,8 @@ test.each([
 ])('only its work decides that this code is %s: %s', async (outcome, body) => {
   expect(await outcomeOf(body)).toBe(outcome);
 });
+
+test('an endless loop is stopped in its own code, not in a long loop that it calls', async () => {
+  const helper = "let at; const help = () => { at = 'helper'; for (let i = 0; i < 700; i++); at = 'loop'; }";
+  expect(await outcomeOf(`${helper}; try { for (let i = 0; ; i++) help(); } catch { return at; }`)).toBe('loop');
+});

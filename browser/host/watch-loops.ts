@@ -59,26 +59,28 @@ export function eventCounter(intervalMs: number, sendHeartbeat: () => void): Rec
 /** @param beats see `eventCounter` */
 export function workCounter(beats: Record<number, number>, listener: WorkListener, limits = LIMITS): Step {
   let events = beats[0];
-  let [work, workAtEvent, nextHeartbeat] = [0, 0, STEPS_PER_HEARTBEAT];
+  // V8 updates a large number in a field in place. In a variable of a closure, it would allocate one at each step.
+  const work = { total: 0, atEvent: 0, atHeartbeat: 0 };
   let hasResumed = true;
   const noteResumption = (): void => void (hasResumed = true);
   return (iteration = 0, workAtStart = Infinity) => {
-    if (beats[0] !== events) [events, workAtEvent] = [beats[0], work];
-    work++;
+    if (beats[0] !== events) [events, work.atEvent] = [beats[0], work.total];
+    work.total++;
     if (hasResumed) {
       hasResumed = false;
-      work += STEPS_PER_RESUMPTION;
+      work.total += STEPS_PER_RESUMPTION;
       // This callback runs when the code has given way, before the code's own callbacks that are queued later.
       void Promise.resolve().then(noteResumption);
     }
-    if (work >= nextHeartbeat) {
-      nextHeartbeat = work + STEPS_PER_HEARTBEAT;
+    if (work.total - work.atHeartbeat >= STEPS_PER_HEARTBEAT) {
+      work.atHeartbeat = work.total;
       listener.heartbeat?.();
     }
-    const ofLoop = work - Math.max(workAtStart, workAtEvent);
-    const share = Math.max(iteration / limits.iterations, Math.max(ofLoop, (work - workAtEvent) / 2) / limits.steps);
+    const ofLoop = work.total - Math.max(workAtStart, work.atEvent);
+    const steps = Math.max(ofLoop, (work.total - work.atEvent) / 2);
+    const share = Math.max(iteration / limits.iterations, steps / limits.steps);
     if (share >= BUSY_SHARE) listener.isBusy(share);
-    return work;
+    return work.total;
   };
 }
 
