@@ -38,9 +38,7 @@ interface Subject {
  */
 export function failingPart(whole: readonly TraceEvent[], { writeNumber }: CheckSubject = {}): FailingPart {
   const trace = writeNumber === undefined ? whole : withoutCallsAfter(writeNumber, whole);
-  const subjects = trace.flatMap(({ actor, kind, data }, madeAt) =>
-    kind === 'subject' ? [{ actor, name: data.name, kind: data.kind ?? '', madeAt }] : [],
-  );
+  const subjects = subjectsIn(trace);
   const own = subjects.filter(({ kind }) => kind !== 'shared');
   const shown = shownSubjects(trace, own, findBrokenCall(trace, subjects));
   const hidden = new Set(own.map(({ actor }) => actor));
@@ -66,6 +64,15 @@ export function failingPart(whole: readonly TraceEvent[], { writeNumber }: Check
     ...(leftOut > 0 && trace.slice(0, start).some(({ kind }) => kind === 'clause') && { followsClause: true }),
     names,
   };
+}
+
+/** If a test introduces an actor again, as a new object or in a new group, the actor's story begins again there. */
+function subjectsIn(trace: readonly TraceEvent[]): readonly Subject[] {
+  const subjects = trace.flatMap(({ actor, kind, data }, madeAt) =>
+    kind === 'subject' ? [{ actor, name: data.name, kind: data.kind ?? '', madeAt }] : [],
+  );
+  const latest = new Map(subjects.map((subject) => [subject.actor, subject]));
+  return subjects.filter((subject) => latest.get(subject.actor) === subject);
 }
 
 /** Keeps the events until the call that has made this write returns, and the last event, which is the verdict. */

@@ -77,7 +77,7 @@ export interface FailureReport extends Pick<Diagnosis, 'cause' | 'stack'> {
   readonly illegalOperations: readonly OperationName[];
   /** The transactions that violate snapshot isolation. */
   readonly anomaly?: Anomaly | undefined;
-  /** The history of the clients, one operation per line. Empty if the scenario records none. */
+  /** The test's own summary: the history of its clients, the state of its nodes, or both. Empty if it has none. */
   readonly history: string;
   /** The last lines that the solution has printed. */
   readonly printed?: readonly string[] | undefined;
@@ -126,6 +126,9 @@ export interface OperationName {
 
 /** The id of the page's element that contains the report as JSON. */
 export const DATA_ID = 'report-data';
+
+/** The heading of `FailureReport.history`. */
+export const HISTORY_TITLE = 'Summary of the test';
 
 /** The text in the place of an empty replay command. */
 export const NO_REPLAY = 'This test is hidden, so only your instructor can run it.';

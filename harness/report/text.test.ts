@@ -49,7 +49,7 @@ violation: durability
 Faults:
   2 ms to the end: store 1 crashes
 
-Client history:
+Summary of the test:
   [1 to ?] client 1: put x=1
 
 Events:

@@ -1,9 +1,8 @@
 import { omission } from '#harness/report/omission';
 import { whatToRead } from '#harness/report/what-to-read';
 import { type RunModel, runModelOf } from '#harness/report/model/run-model';
-import type { FailureReport, ReportFault } from '#harness/report/report-data';
+import { type FailureReport, HISTORY_TITLE, type ReportFault } from '#harness/report/report-data';
 import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
-import { historyTitle } from '#harness/report/model/event-data';
 import { type ReportView, reportView } from '#harness/report/failure-view';
 import { comparisonLines } from '#harness/report/text/comparison-table';
 import { storyTable } from '#harness/report/text/story-table';
@@ -42,7 +41,7 @@ export function printReport(report: FailureReport, { width = DEFAULT_WIDTH }: { 
     ...entryNotation(report),
     ...printPowerFailures(powerFailuresOf(report.events)),
     ...printFaults(report),
-    ...(report.history === '' ? [] : [`${historyTitle(report)}:\n${indent(report.history)}`]),
+    ...(report.history === '' ? [] : [`${HISTORY_TITLE}:\n${indent(report.history)}`]),
     ...regions(report),
     `Events:${leftOut(report)}\n${table}`,
     ...printFinalStates(run),

@@ -25,6 +25,7 @@ export interface MessagesInFlight {
     readonly number?: number;
     readonly type: string;
     readonly body: unknown;
+    readonly isConnectionError?: boolean;
     readonly summary?: (body: unknown) => string | MessageNote;
   }[];
 }

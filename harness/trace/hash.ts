@@ -27,6 +27,10 @@ export class RunningHash {
     this.addInteger(bytes.length);
   }
 
+  copy(): RunningHash {
+    return Object.assign(new RunningHash(), this);
+  }
+
   /** A 32-bit digest. The hash can continue afterwards. */
   shortDigest(): number {
     return (this.first ^ this.second) | 0;

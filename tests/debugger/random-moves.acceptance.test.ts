@@ -1,12 +1,17 @@
 /**
  * Goal: correct code passes its test after any of the faults that the debugger offers, and each move shows its effect.
- * Method: take random offers in runs of the reference, and then continue to the end.
+ * The trace of such a run is possible, also when its saved file is replayed. Method: take random offers in runs of the
+ * reference, and then continue to the end.
  */
 import * as fc from 'fast-check';
 
 import { ByHand } from '#browser/debugger/testing/by-hand';
 import { REFERENCE } from '#browser/debugger/testing/session-on';
+import type { RunOptions } from '#harness/scenario/run-scenario';
+import { impossibleEventsIn } from '#harness/trace/testing/check-trace';
 import { lengthenStacks } from '#harness/workers/lockdown';
+
+import { runOn } from '../traces/run-on';
 
 beforeAll(lengthenStacks);
 
@@ -46,6 +51,11 @@ test.each([
 
     await byHand.until({ kind: 'end' });
     expect([session.moment.end, byHand.said]).toEqual([expect.objectContaining({ verdict: 'pass' }), '']);
+
+    const { variation } = JSON.parse((await byHand.save('replay')).text) as Pick<RunOptions, 'variation'>;
+    const replayed = await runOn(testId, REFERENCE, variation);
+    expect(replayed.failure).toBeUndefined();
+    expect([session.moment.trace, replayed.trace].map(impossibleEventsIn)).toEqual([[], []]);
   }
 });
 

@@ -11,7 +11,7 @@ import { foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
 import type { TestRun } from '#grader/run/test-run';
 import { showsHarm } from '#grader/run/unsafe';
-import { OVERLAY } from '#grader/worker/task';
+import { OVERLAY, type PartFolders } from '#grader/worker/task';
 
 /** The result of one mutant, in the format of `--json`. */
 export interface ZooResult {
@@ -81,16 +81,9 @@ export async function killMutant(
   mutant: Mutant,
   { pool, folder, reference, known, all, untilUnsafe = false, shrink, order }: KillOptions,
 ): Promise<ZooResult> {
-  const { parts, tests } = select({ parts: [mutant.part] }, EDITION, SUITES);
-  const mutated = mutatedPartsOf(mutant);
-  const unchanged = Object.entries(foldersFor({ name: reference, folder: reference }, parts, new Set()));
+  const { tests } = select({ parts: [mutant.part] }, EDITION, SUITES);
   const unloaded = new Set(givenPathsOf(mutant));
-  const folders = {
-    ...Object.fromEntries(
-      unchanged.map(([part, path]) => [part, mutated.includes(part) ? join(folder, 'reference', part) : path]),
-    ),
-    ...(unloaded.size > 0 && { [OVERLAY]: folder }),
-  };
+  const folders = mutantFolders(mutant, folder, reference);
   let result = survived(mutant);
   for (const plan of plansFor(order?.(tests, mutant) ?? tests, known)) {
     // Rerun a failure in another process to confirm it only if it is to be shrunk. Otherwise this is unnecessary,
@@ -106,6 +99,19 @@ export async function killMutant(
     `No store and no SQL node loads ${[...unloaded].join(', ')} in this suite, so the change has no effect. ` +
     'Mutate a file that they load.';
   return { ...result, broken };
+}
+
+/** The folders in which a worker finds the mutated solution. See `KillOptions` for the parameters. */
+export function mutantFolders(mutant: Mutant, folder: string, reference: string): PartFolders {
+  const { parts } = select({ parts: [mutant.part] }, EDITION, SUITES);
+  const mutated = mutatedPartsOf(mutant);
+  const unchanged = Object.entries(foldersFor({ name: reference, folder: reference }, parts, new Set()));
+  return {
+    ...Object.fromEntries(
+      unchanged.map(([part, path]) => [part, mutated.includes(part) ? join(folder, 'reference', part) : path]),
+    ),
+    ...(givenPathsOf(mutant).length > 0 && { [OVERLAY]: folder }),
+  };
 }
 
 function plansFor(all: readonly PlannedTest[], known: KnownKill | undefined): readonly PlannedTest[] {

@@ -152,7 +152,8 @@ class HistoryPicture {
     const { places, now } = this.geometry;
     return places.map(({ event, left, top }) => {
       const [start, goal] = [this.lanes.get(event.from ?? ''), this.lanes.get(event.actor)];
-      if (start === undefined || goal === undefined) return '';
+      // A refused or broken connection is no message that a node has sent.
+      if (start === undefined || goal === undefined || event.messages?.length === 0) return '';
       const sentAt = this.recent.run.messages.get(event.messages?.[0] ?? NaN)?.sentAt ?? 0;
       const isChosen = this.chosen?.kind === 'event' && this.chosen.id === event.id;
       const begin = edge(start, goal.top > start.top);

@@ -43,14 +43,14 @@ function aboutMessages({
   link,
   messages,
 }: MessagesInFlight): Pick<PendingEvent, 'kind' | 'actor' | 'from' | 'messages' | 'type' | 'summary'> {
-  const texts = messages.map(({ type, body, summary }) =>
-    [type, messageDetail(asMessageNote(summary?.(body)))].filter(Boolean).join(': '),
+  const texts = messages.map(({ type, body, summary, isConnectionError }) =>
+    [!isConnectionError && type, messageDetail(asMessageNote(summary?.(body)))].filter(Boolean).join(': '),
   );
   return {
     kind: 'message',
     actor: actorName(link.to),
     from: actorName(link.from),
-    messages: messages.map(({ number }) => number!),
+    messages: messages.flatMap(({ number, isConnectionError }) => (isConnectionError ? [] : number!)),
     type: messages[0]!.type,
     summary: texts.join('; '),
   };

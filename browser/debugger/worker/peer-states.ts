@@ -1,5 +1,6 @@
 import { entriesIn } from '#browser/debugger/worker/disk-entries';
 import type { LogEntry, PeerState } from '#cli/debug/messages';
+import type { MemberService } from '#grader/parts/scenarios/raft/scripted-member';
 import { describeState } from '#harness/trace/describe-state';
 import { RaftDisk } from '#harness/scenario/raft/raft-disk';
 import { RaftDriver, isConfChange } from '#harness/scenario/raft/raft-driver';
@@ -20,14 +21,16 @@ import type { Entry } from '#kit/wire/raft';
 
 /** The Raft peers of a store. For a store that is down, they are read from its disk. Stores without Raft have none. */
 export function peerStates(node: SimulatedNode<unknown>): readonly PeerState[] {
-  const service = node.service as Partial<KvStoreService & RaftHost> | undefined;
+  const service = node.service as
+    | Partial<KvStoreService & RaftHost & Pick<MemberService, 'isAlwaysDurable'>>
+    | undefined;
   try {
     if (service === undefined)
       return node.ownData instanceof RaftDisk ? [plainNodeOnDisk(node.ownData)] : peersOnDisk(node);
     // In a scripted test, the node's service is the `RaftDriver` itself. In other tests, the service has the driver as
     // a field.
     const driver = service instanceof RaftDriver ? service : service.driver;
-    if (driver !== undefined) return [plainNode(driver)];
+    if (driver !== undefined) return [plainNode(driver, service.isAlwaysDurable)];
     const peers = service.store?.allPeers?.() ?? [];
     return peers.map((peer) => {
       const state = peer.inspect();
@@ -65,13 +68,13 @@ function describePlain(entry: Entry): string {
   return entry.data.length === 0 ? 'no-op' : printBytes(entry.data);
 }
 
-function plainNode({ node, disk }: RaftDriver): PeerState {
+function plainNode({ node, disk }: RaftDriver, isAlwaysDurable = false): PeerState {
   const state = node.inspect();
   // Parts 2aa and 2ab never advance `log.stable`, so ask the disk which entries it has.
   const onDisk = new Map(disk.storage.entries().map(({ index, term }) => [index, term]));
   const stable = state.log.entries.findLast(({ index, term }) => onDisk.get(index) === term)?.index ?? 0;
   const fields = fieldsOf(state, state.leader, describeState(state, actorName));
-  return { region: 0, fields, ...logOf(state, describePlain, stable) };
+  return { region: 0, fields, ...logOf(state, describePlain, isAlwaysDurable ? Infinity : stable) };
 }
 
 function rangeOf(region: Region): Pick<PeerState, 'range'> {

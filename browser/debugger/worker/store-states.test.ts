@@ -62,6 +62,11 @@ test('a node of a scripted test has its log and its commit index', async () => {
   ]);
 });
 
+test('the entries of a scripted node are on disk, because its restart loses none', async () => {
+  const { stores } = await show('lab2ab/commit-quorum', 55);
+  expect(stores[0]!.peers[0]!.log.map(({ isDurable }) => isDurable)).toEqual([true, true]);
+});
+
 test('an entry is on disk as soon as its write has completed, even if Raft has not heard of that yet', async () => {
   const { trace } = await show('lab2b/overwritten-proposal', 400);
   const steps = trace.filter(({ kind, actor }) => kind === 'written' && actor === 'store 1').map(({ step }) => step);

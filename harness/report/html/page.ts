@@ -4,11 +4,10 @@ import { renderPowerFailures } from '#harness/report/html/files-picture';
 import { renderView } from '#harness/report/html/render-view';
 import { standalonePage } from '#harness/report/html/standalone-page';
 import { STYLE } from '#harness/report/html/style';
-import { historyTitle } from '#harness/report/model/event-data';
 import { powerFailuresOf } from '#harness/report/model/files';
 import { describeMoment, regionTimeline } from '#harness/report/model/region-timeline';
 import { omission } from '#harness/report/omission';
-import { DATA_ID, type FailureReport, type ReportFault } from '#harness/report/report-data';
+import { DATA_ID, type FailureReport, HISTORY_TITLE, type ReportFault } from '#harness/report/report-data';
 import { jsonForScript, escapeMarkup as text } from '#harness/report/story/html/escape';
 import { inline, sentence } from '#harness/report/story/html/markup';
 import { renderStory } from '#harness/report/story/html/render-story';
@@ -157,7 +156,7 @@ function trace(report: FailureReport): string {
   </section>
   <aside>
     <div class="tabs" role="tablist" aria-label="Details">
-      ${tab('moment', 'Event', true)}${tab('history', historyTitle(report))}${regionsTab(report)}\
+      ${tab('moment', 'Event', true)}${tab('history', HISTORY_TITLE)}${regionsTab(report)}\
 ${tab('faults', 'Faults')}${tab('keys', 'Keys')}
     </div>
     <div id="moment-panel" role="tabpanel" aria-labelledby="moment-tab"></div>

@@ -25,14 +25,6 @@ export function isEndOfRun(event: ReportEvent): event is ReportEvent<'violation'
   return isSimulation(event.actor) && END_KINDS.has(event.kind);
 }
 
-/**
- * The title of a report's history section. In a run without clients, that section holds the test's own description of
- * its state.
- */
-export function historyTitle({ actors }: { readonly actors: readonly string[] }): string {
-  return actors.some(isClientActor) ? 'Client history' : 'Test state';
-}
-
 /** The display name of an actor. It differs only for the simulation itself, which traces call `world`. */
 export function actorLabel(actor: string): string {
   return isSimulation(actor) ? 'simulation' : actor;

@@ -47,11 +47,10 @@ export function transmissionsOf(events: readonly ReportEvent[]): {
   const sent = new Map<number, SentMessage>();
   const transmissions: Transmission[] = [];
   const ended = new Set<number>();
-  const undelivered = undeliveredArrivals(events);
   events.forEach((event, index) => {
     const message = sentBy(event, index);
     if (message !== undefined) sent.set(message.number, message);
-    const transmission = undelivered.has(index) ? undefined : endedBy(event, index, sent);
+    const transmission = endedBy(event, index, sent);
     if (transmission === undefined) return;
     ended.add(transmission.message.number);
     transmissions.push(transmission);
@@ -62,22 +61,6 @@ export function transmissionsOf(events: readonly ReportEvent[]): {
   }
   transmissions.sort((left, right) => left.message.sentIndex - right.message.sentIndex || left.endAt - right.endAt);
   return { messages: [...sent.values()], transmissions };
-}
-
-/**
- * The indexes of the `receive` events of nodes that are down. The trace records the arrival of all messages of a batch,
- * and then a drop for each of them.
- */
-export function undeliveredArrivals(events: readonly ReportEvent[]): ReadonlySet<number> {
-  const lastArrivals = new Map<number, number>();
-  const undelivered = new Set<number>();
-  for (const [index, { at, kind, data }] of events.entries()) {
-    if (kind === 'receive') lastArrivals.set(data.message, index);
-    if (kind !== 'drop' || data.why !== 'receiver down') continue;
-    const arrival = lastArrivals.get(data.message);
-    if (arrival !== undefined && events[arrival]!.at === at) undelivered.add(arrival);
-  }
-  return undelivered;
 }
 
 function sentBy({ at: sentAt, actor: from, kind, data }: ReportEvent, sentIndex: number): SentMessage | undefined {

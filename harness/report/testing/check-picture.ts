@@ -62,10 +62,7 @@ function checkFate(message: StoryMessage, step: Step, events: readonly ReportEve
   if (send?.actor !== from || send.data.to !== to) return `${name} is not in the trace`;
 
   const drops = own.filter((event) => event.kind === 'drop');
-  // A node that is down gets a `receive`, and then a `drop`.
-  const arrivals = own.filter(
-    ({ kind, at }) => kind === 'receive' && !drops.some((drop) => drop.at === at && drop.data.why === 'receiver down'),
-  );
+  const arrivals = own.filter(({ kind }) => kind === 'receive');
   const isAboutLoss = drops.some((drop) => drop === events[step.event!]);
   const isLost = isAboutLoss || (drops.length > 0 && arrivals.length === 0);
   if (isLost !== (is === 'lost')) return `${name} is ${isLost ? 'lost, but not drawn' : 'not lost, but drawn'} as lost`;

@@ -5,7 +5,7 @@ import { RaftGroup, type RaftMember } from '#harness/scenario/raft/raft-group';
 import type { Message } from '#kit/wire/raft';
 
 export interface MessageInFlight {
-  /** The sequence number of the message among all that the group has sent. */
+  /** The message's number in the trace. Default: its position among all that the group has sent, from 1. */
   readonly number: number;
   readonly message: Message;
   /** Remembers the message's content at the time of sending, to check that the sender does not change it later. */
@@ -32,9 +32,10 @@ export abstract class ManualRaftGroup<Member extends RaftMember> extends RaftGro
 
   protected abstract handleOutput(id: number, driver: RaftDriver): void;
 
-  protected addInFlight(message: Message): MessageInFlight {
+  protected addInFlight(message: Message, number = this.sent.length + 1): MessageInFlight {
     const handedOut = new MessagesUnchanged([message]);
-    const added = { number: this.sent.push(...handedOut.copies), message, handedOut };
+    this.sent.push(...handedOut.copies);
+    const added = { number, message, handedOut };
     this.inFlight.push(added);
     return added;
   }

@@ -62,6 +62,11 @@ export interface Message {
   /** Whether the body is a `NodeAnswer`. */
   readonly isAnswer?: boolean;
   /**
+   * Whether the answer is a refused or broken connection. It reaches the caller as a message does. But a node that is
+   * down sends nothing, so the trace does not have it.
+   */
+  readonly isConnectionError?: boolean;
+  /**
    * Messages with a region that are sent in the same event are batched; see `Batches`. Other messages are sent
    * individually.
    */
@@ -74,6 +79,11 @@ export interface Message {
 
 /** @param messages the contents of one network message, in the order of sending */
 export type Receive = (from: Address, messages: readonly Message[]) => void;
+
+interface Receiver {
+  readonly receive: Receive;
+  readonly isUp: () => boolean;
+}
 
 /** What `SimulatedNetwork.watch` reports about a network message. */
 export interface Departure {
@@ -127,10 +137,9 @@ export class SimulatedNetwork {
   betweenNodes: NodeLinks | undefined;
   private readonly choices: Choices;
   private readonly links = new Map<number, Link>();
-  private readonly receivers = new Map<Address, Receive>();
+  private readonly receivers = new Map<Address, Receiver>();
   private readonly held = new Map<Window, Flight[]>();
   private readonly watchers = new Set<(departure: Departure) => void>();
-  private messages = 0;
   private remembers = false;
 
   constructor(
@@ -141,11 +150,14 @@ export class SimulatedNetwork {
     this.choices = simulation.choices;
   }
 
-  /** Calls `receive` with each message for `address`, until the returned function is called. */
-  attach(address: Address, receive: Receive): () => void {
-    this.receivers.set(address, receive);
+  /**
+   * Calls `receive` with each message for `address`, until the returned function is called.
+   * @param isUp if it returns false, the trace records a drop. `receive` is still called, to refuse a connection
+   */
+  attach(address: Address, receive: Receive, isUp = () => true): () => void {
+    this.receivers.set(address, { receive, isUp });
     return () => {
-      if (this.receivers.get(address) === receive) this.receivers.delete(address);
+      if (this.receivers.get(address)?.receive === receive) this.receivers.delete(address);
     };
   }
 
@@ -174,21 +186,22 @@ export class SimulatedNetwork {
       this.noteAttempt(from, to, message, body);
       throw error;
     }
-    const number = ++this.messages;
+    const number = this.simulation.nextMessageNumber();
     const call = message.call && copyMessage(message.call, isClient(from) ? new RunningHash() : hash);
-    const { type, region, summary, isAnswer, heldMs } = message;
-    const copy: Message = { type, body, summary, call, isAnswer, region, number };
+    const { type, region, summary, isAnswer, isConnectionError, heldMs } = message;
+    const copy: Message = { type, body, summary, call, isAnswer, isConnectionError, region, number };
     const link = this.link(from, to);
     hash.addText(type);
     const digest = hash.shortDigest();
     const begun = region === undefined ? undefined : link.batches.next(this.simulation.events, region);
     const data = { message: number, to: actorName(to), type, digest };
     const shown = begun === undefined ? data : { ...data, with: begun.messages[0]!.number! };
-    this.simulation.record(actorName(from), 'send', shown, () => ({
+    const more = () => ({
       ...asMessageNote(summary?.(body)),
       ...(Number.isFinite(heldMs) && { isDelayed: true }),
       ...this.simulation.messageLines(actorName(from), message.body),
-    }));
+    });
+    if (!isConnectionError) this.simulation.record(actorName(from), 'send', shown, more);
     if (begun !== undefined) return this.join(begun, copy);
     if (link.recent.add(this.simulation.now))
       throw this.simulation.flood(actorName(from), actorName(to), link.recent.describeLimit());
@@ -349,18 +362,24 @@ export class SimulatedNetwork {
   private arrive(flight: Flight, as?: 'ghost'): void {
     const { link, messages } = flight;
     const isLastCopy = --flight.copies === 0;
-    const receive = this.receivers.get(link.to);
-    if (receive === undefined) return this.drop(messages, 'receiver down', link.to);
+    const receiver = this.receivers.get(link.to);
+    if (receiver === undefined) return this.drop(messages, 'receiver down', link.to);
     // A partition also drops messages in flight.
     if (as !== 'ghost' && !link.isLocal && this.faults.link(link.from, link.to).cut)
       return this.drop(messages, 'cut', link.to);
     flight.isDelivered = true;
-    for (const { number } of messages) {
+    if (receiver.isUp()) this.recordArrival(flight, as);
+    else this.drop(messages, 'receiver down', link.to);
+    // The receiver may modify the messages, so it gets copies as long as a duplicate is still in flight.
+    receiver.receive(link.from, isLastCopy ? messages : messages.map(copyOf));
+  }
+
+  private recordArrival({ link, messages }: Flight, as?: 'ghost'): void {
+    for (const { number, isConnectionError } of messages) {
+      if (isConnectionError) continue;
       const data = { message: number!, from: actorName(link.from) };
       this.simulation.record(actorName(link.to), 'receive', as === 'ghost' ? { ...data, isGhost: true } : data);
     }
-    // The receiver may modify the messages, so it gets copies as long as a duplicate is still in flight.
-    receive(link.from, isLastCopy ? messages : messages.map(copyOf));
   }
 
   private lose(flight: Flight, why: string, more?: typeof BY_TEST): void {
@@ -369,8 +388,8 @@ export class SimulatedNetwork {
   }
 
   private drop(messages: readonly Message[], why: string, where: Address, more?: typeof BY_TEST): void {
-    for (const { number } of messages)
-      this.simulation.record(actorName(where), 'drop', { message: number!, why }, more);
+    for (const { number, isConnectionError } of messages)
+      if (!isConnectionError) this.simulation.record(actorName(where), 'drop', { message: number!, why }, more);
   }
 
   private hold(flight: Flight, stall: Window): void {

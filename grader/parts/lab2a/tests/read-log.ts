@@ -1,6 +1,7 @@
 import { check, checkSame } from '#harness/scenario/check';
 import { hasWrongEntry } from '#harness/checkers/raft/harm';
 import { copyBytes, printBytes } from '#kit/bytes';
+import type { RaftState } from '#kit/raft/state';
 import { type Entry, EntryType, MessageType } from '#kit/wire/raft';
 import { heartbeat } from '#grader/parts/scenarios/raft/fake-messages';
 import { describeRuns } from '#grader/parts/scenarios/raft/padded-log';
@@ -15,19 +16,56 @@ const HEARTBEATS_MAX = 60;
 
 const LISTED_MAX = 40;
 
+/** A node among new members with empty logs. All that they do happens in one event of the simulation. */
+class LogReaders extends ScriptedGroup {
+  protected override async nextRound(): Promise<void> {
+    this.context.simulation.reportProgress();
+  }
+}
+
 /**
  * Reads a node's log through its messages: makes it the leader of new members with empty logs, and collects its
  * appends. The no-op entry of the new term is omitted. Afterwards the node must not be used in its old group.
+ *
+ * This only inspects the node, so it is removed from the run. It stays if the node does not send the log that it has,
+ * because then it shows the mistake.
  */
 export async function readLog(group: ScriptedGroup, id: number): Promise<readonly Entry[]> {
-  const { lastIndex, term } = group.status(id);
-  const readers = new ScriptedGroup(group.context, [group.member(id), ...(await newMembers(group, id))]);
+  const { simulation, nodes } = group.context;
+  const state = group.driver(id).node.inspect();
+  const before = copyState(state);
+  const removeEvents = simulation.trace.checkpoint();
+  const members = await newMembers(group, id);
+  const readers = new LogReaders(group.context, [group.member(id), ...members]);
+  const what = `the test gives node ${id} new members with empty logs, to read its log`;
+  simulation.note(group.member(id).actor, 'call', () => ({ what, isSentence: true, actorKind: 'node' }));
+  const entries = await sendLog(readers, id);
+  if (simulation.hasFailed || !areSameEntries(before.log.entries, entries)) return entries;
+  removeEvents();
+  for (const { store } of members) nodes.delete(store.id);
+  Object.assign(state, before);
+  return entries;
+}
+
+/** Copies what changes in a node that is elected and sends its log. */
+function copyState(state: Readonly<RaftState>): RaftState {
+  const { log, votes, progress } = state;
+  return {
+    ...state,
+    log: { ...log, entries: [...log.entries] },
+    votes: new Map(votes),
+    progress: new Map([...progress].map(([id, member]) => [id, { ...member }])),
+  };
+}
+
+async function sendLog(readers: ScriptedGroup, id: number): Promise<readonly Entry[]> {
+  const { lastIndex, term } = readers.status(id);
   // Make the node a follower first. As a leader it would keep its replication progress for the old members.
   const [, other] = readers.ids;
   readers.step(id, heartbeat({ from: other!, to: id, term: term + 1 }));
   readers.takeInFlight();
   await readers.elect(id);
-  const ticksMax = HEARTBEATS_MAX * group.heartbeatTicks;
+  const ticksMax = HEARTBEATS_MAX * readers.heartbeatTicks;
   for (let tick = 0; tick < ticksMax; tick++) {
     const entries = entriesSent(readers, id, lastIndex);
     if (entries.length === lastIndex && !entries.includes(undefined)) return entries as Entry[];

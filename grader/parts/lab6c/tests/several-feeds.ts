@@ -10,7 +10,7 @@ import type { Change } from '#kit/changes/change';
 
 import { CheckedMerger } from './scenarios/checked-merger';
 import { changeAt } from './scenarios/compare-changes';
-import { FeedRegion } from './scenarios/feed-region';
+import { type CheckedFeed, FeedRegion } from './scenarios/feed-region';
 import { ModelTarget } from './scenarios/model-target';
 import { change, loadCode } from './scenarios/source-history';
 
@@ -23,10 +23,16 @@ function largeChange(key: string, start: bigint, commit: bigint): Change {
   return { ...change(key, '', start, commit), value: new Uint8Array(LARGE_BYTES).fill(0xfe) };
 }
 
+/** Opens a feed of each region, as if both were on one store. */
+function openFeeds(left: FeedRegion, right: FeedRegion): [CheckedFeed, CheckedFeed] {
+  [left.laneName, right.laneName] = ['first feed', 'second feed'];
+  return [left.feed(), right.feed({}, left)];
+}
+
 export async function twoRegions(context: ScenarioContext): Promise<void> {
   const left = await FeedRegion.start(context, committedPut('a', '1', 5n, 6n));
   const right = await FeedRegion.start(context, committedPut('x', '2', 5n, 6n));
-  const [first, second] = [left.feed(), right.feed({}, left)];
+  const [first, second] = openFeeds(left, right);
   const why = 'A store has feeds of two regions. Each transaction writes "a" in one region, and "x" in the other one.';
   await first.expectNext({ changes: [changeAt('a', '1', 6n)], why });
   await second.expectNext({ changes: [changeAt('x', '2', 6n)], why });
@@ -43,7 +49,7 @@ export async function twoRegions(context: ScenarioContext): Promise<void> {
 export async function locksOfTwoRegions(context: ScenarioContext): Promise<void> {
   const left = await FeedRegion.start(context, [lockedBy('a', 50n)]);
   const right = await FeedRegion.start(context, [lockedBy('x', 50n), lockedBy('y', 70n)]);
-  const [first, second] = [left.feed(), right.feed({}, left)];
+  const [first, second] = openFeeds(left, right);
   const why = 'A store has feeds of two regions. Transaction 50 has locked a key in each, and 70 one in the second.';
   for (const feed of [first, second]) await feed.expectResolved(50n, why);
   await right.apply(unlocked('x'), rolledBack('x', 50n));
@@ -54,7 +60,7 @@ export async function locksOfTwoRegions(context: ScenarioContext): Promise<void>
 
 export async function twoMergers(context: ScenarioContext): Promise<void> {
   const code = await loadCode(context);
-  const [first, second] = [CheckedMerger.of(context, code), CheckedMerger.of(context, code)];
+  const [first, second] = [CheckedMerger.of(context, code, 'merger 1'), CheckedMerger.of(context, code, 'merger 2')];
   const [small, large] = [[change('a', '1', 4n, 5n)], [largeChange('a', 4n, 5n)]];
   first.add({}, small, 20n);
   second.add({}, large, 10n);

@@ -114,7 +114,7 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   protected handleOutput(id: number, driver: RaftDriver): void {
     const { simulation } = this.context;
     for (const sent of this.busy.has(id) ? [] : this.takeMessages(driver)) {
-      const { number, message } = this.addInFlight(sent);
+      const { number, message } = this.addInFlight(sent, simulation.nextMessageNumber());
       const [type, summary] = [messageName(message.msgType), describeMessage(message)];
       const more = () => ({ ...raftMessageFacts(message), ...simulation.messageLines(this.actor(id), message) });
       simulation.record(this.actor(id), 'send', { message: number, to: this.actor(message.to), type, summary }, more);
@@ -249,13 +249,18 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   async settle(isDone?: () => boolean): Promise<void> {
     const before = this.sent.length;
     for (let round = 0; this.inFlight.length > 0; round++) {
-      await this.context.simulation.sleep(1);
+      await this.nextRound();
       for (let left = this.inFlight.length; left > 0; left--) {
         this.deliver();
         this.checkEnds(round, before);
         if (isDone?.()) return;
       }
     }
+  }
+
+  /** Lets a millisecond pass, so that each round of ticks or deliveries is a step of the debugger. */
+  protected nextRound(): Promise<void> {
+    return this.context.simulation.sleep(1);
   }
 
   /**
@@ -279,7 +284,7 @@ export class ScriptedGroup extends ManualRaftGroup<ScriptedMember> {
   async run(ticks: number, ids: readonly number[] = this.ids): Promise<void> {
     for (let i = 0; i < ticks; i++) {
       for (const id of ids) this.tick(id);
-      await this.context.simulation.sleep(1);
+      await this.nextRound();
       await this.settle();
     }
   }

@@ -12,11 +12,18 @@ import { withLongQueue } from './long-queue';
 /** The configuration of a member. `random` defaults to the store's random number generator. */
 export type MemberConfig = Omit<RaftConfig, 'random'> & Partial<Pick<RaftConfig, 'random'>>;
 
+export interface MemberService {
+  readonly driver: RaftDriver;
+  readonly code: NodeCode;
+  /** Tells the debugger that no crash loses a part of the node's state. See `ScriptedMember.restart`. */
+  readonly isAlwaysDurable: true;
+}
+
 /** One node of a group, on a store of its own, which has its own instance of the solution's code. */
 export class ScriptedMember implements RaftMember {
   private constructor(
     readonly config: MemberConfig,
-    private readonly store: SimulatedNode<{ readonly driver: RaftDriver; readonly code: NodeCode }>,
+    readonly store: SimulatedNode<MemberService>,
   ) {}
 
   static async start(
@@ -25,9 +32,10 @@ export class ScriptedMember implements RaftMember {
     storage?: MemoryRaftStorage,
   ): Promise<ScriptedMember> {
     const disk = new RaftDisk(storage);
-    const store = context.store(async ({ runtime }, code) => {
+    const store = context.store<MemberService>(async ({ runtime }, code) => {
       const Node = withLongQueue(context, code.load('#cluster/raft-node').RaftNode);
-      return { driver: new RaftDriver(Node, { random: (bound) => runtime.random(bound), ...config }, disk), code };
+      const driver = new RaftDriver(Node, { random: (bound) => runtime.random(bound), ...config }, disk);
+      return { driver, code, isAlwaysDurable: true };
     });
     await store.start();
     return new ScriptedMember(config, store);

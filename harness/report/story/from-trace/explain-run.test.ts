@@ -139,7 +139,6 @@ test('a node that is down receives none of the messages that arrive together', (
     [
       ['node 2', 'crash'],
       ...each('node 1', 'send', { to: 'node 2', type: 'append' }),
-      ...each('node 2', 'receive', { from: 'node 1' }),
       ...each('node 2', 'drop', { why: 'receiver down' }),
     ],
     { subject: { actors: ['node 2'] } },

@@ -1,6 +1,6 @@
 /** Groups the events of a run into reactions, and links each reaction to the one that caused it. */
 import { isClientActor, isSimulation, messageNumberIn, stateFieldsIn } from '#harness/report/model/event-data';
-import { transmissionsOf, undeliveredArrivals } from '#harness/report/model/messages';
+import { transmissionsOf } from '#harness/report/model/messages';
 import { periodicMessages } from '#harness/report/model/periodic-messages';
 import { stepsOf } from '#harness/report/model/steps';
 import type { ReportEvent } from '#harness/report/report-data';
@@ -18,9 +18,7 @@ export function reactionsIn(events: readonly ReportEvent[]): readonly Reaction[]
   const grouping = new Grouping(events);
   // A story has either the events of Raft, or the notes that stand for them.
   const isAboveRaft = events.some(({ isFolded }) => isFolded);
-  const undelivered = undeliveredArrivals(events);
   for (const [index, event] of events.entries()) {
-    if (undelivered.has(index)) continue;
     const isHidden = IGNORED.has(event.kind) || (isAboveRaft ? event.isFolded : event.kind === 'raft');
     if (!isHidden && (!isSimulation(event.actor) || event.kind === 'fault')) grouping.add({ ...event, index });
   }
@@ -198,7 +196,9 @@ class Grouping {
     const request = this.requests.get(event.actor)?.get(event.data.operation);
     if (request === undefined) return;
     this.requests.get(event.actor)!.delete(event.data.operation);
-    const isAnswered = event.data.outcome !== 'unknown' && this.lastAnswer?.send.data.to === event.actor;
+    // A node that is down refuses the connection, and sends no answer.
+    const isLost = request.loss !== undefined && request.input === undefined;
+    const isAnswered = event.data.outcome !== 'unknown' && !isLost && this.lastAnswer?.send.data.to === event.actor;
     [request.end, request.answer] = [event, isAnswered ? this.lastAnswer : undefined];
     if (isAnswered) request.loss = undefined;
     if (targetOf(request) === undefined) [request.index, request.at] = [event.index, event.at];

@@ -35,10 +35,16 @@ export class CheckedMerger {
 
   static async start(context: ScenarioContext, range: KeyRange = {}, from = 0n): Promise<CheckedMerger> {
     const code = await loadCode(context);
-    const merger = CheckedMerger.of(context, code, range, from);
+    const merger = CheckedMerger.of(context, code, 'merger', range, from);
     const [ranges, changes] = [padding(context, 'other ranges', RANGES_MAX), padding(context, 'copies of keys', MANY)];
     for (const others of ranges === 0 ? [] : [otherRanges(range, ranges), otherChanges(range, changes)]) {
-      const padded = CheckedMerger.of(context, code.fresh(), others.feed, from);
+      const padded = CheckedMerger.of(
+        context,
+        code.fresh(),
+        `padded merger ${merger.padded.length + 1}`,
+        others.feed,
+        from,
+      );
       for (const answer of others.answers) padded.add(...answer);
       merger.padded.push([padded, others]);
       context.simulation.reportProgress();
@@ -46,10 +52,19 @@ export class CheckedMerger {
     return merger;
   }
 
-  /** Creates a merger from the modules in `code`, which other mergers may share. */
-  static of(context: ScenarioContext, code: ModuleScope, range: KeyRange = {}, from = 0n): CheckedMerger {
+  /**
+   * Creates a merger from the modules in `code`, which other mergers may share.
+   * @param name its name in reports. Each merger of a case needs its own
+   */
+  static of(
+    context: ScenarioContext,
+    code: ModuleScope,
+    name = 'merger',
+    range: KeyRange = {},
+    from = 0n,
+  ): CheckedMerger {
     const { ChangeMerger: Merger } = code.load('#labs/lab6c/change-merger');
-    const notes = new SubjectNotes(context.simulation, 'merger', 'merger');
+    const notes = new SubjectNotes(context.simulation, name, name);
     const texts = {
       resolvedIn: { call: (asked: KeyRange) => `resolvedIn(${printKeys(asked)})`, result: printTimestamp },
       add: {

@@ -71,10 +71,13 @@ type HostCall = 'timestamp()' | 'read()';
  */
 export class FeedRegion {
   lastTimestamp = 100n;
+  /** Reports show all feeds of the region in one lane with this name. Each region of a case needs its own. */
+  laneName = 'feed';
   /** A fault to inject once, during the next call of a feed. */
   fault: HostFault | undefined;
   private planned: { readonly moment: Moment; readonly work: () => Promise<void> } | undefined;
   private answers = 0;
+  private notes: SubjectNotes | undefined;
   private readonly log: WriteBatch[] = [];
 
   private constructor(
@@ -152,11 +155,12 @@ export class FeedRegion {
     const all = { from: 0n, skipsCopies: false, ...options };
     const feed = new Feed(this.host(readers), { ...all });
     const filter = this.others?.filter(all);
-    const notes = new SubjectNotes(this.context.simulation, this.store.actor, 'feed');
+    this.notes?.tell(() => 'the test opens another feed of the region');
+    this.notes ??= new SubjectNotes(this.context.simulation, this.store.actor, this.laneName);
     return new CheckedFeed(
       filter ? { next: async () => filter(await feed.next()) } : feed,
       readers,
-      notes,
+      this.notes,
       options.from,
     );
   }

@@ -29,6 +29,7 @@ export class TwoClusters {
   static async start(context: ScenarioContext): Promise<TwoClusters> {
     const start = async (name: Name): Promise<Cluster> => {
       const region = await FeedRegion.start(context, [], 0);
+      region.laneName = `${name} feed`;
       const { ChangeMerger: Merger } = region.load('#labs/lab6c/change-merger');
       return { name, region, feed: region.feed({ skipsCopies: true }), merger: new Merger({}, 0n), position: 0n };
     };
