@@ -19,3 +19,9 @@ test('the failures of some mutants are possible runs', async () => {
   expect(mutants.map(({ id }) => id)).toEqual(SAMPLE);
   expect(await checkTraces(mutants)).toEqual({ impossible: [], withoutTrace: [] });
 });
+
+test('the path of an exploration is a possible run, also if a lock expires after its client has crashed', async () => {
+  const mutant = findMutants().find(({ id }) => id === 'lab4c/commit-of-another')!;
+  const explored = { ...mutant, kill: { test: 'lab4c/explored', seed: 1 } };
+  expect(await checkTraces([explored])).toEqual({ impossible: [], withoutTrace: [] });
+});

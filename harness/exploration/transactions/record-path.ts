@@ -1,5 +1,6 @@
 import { SubjectNotes } from '#harness/scenario/subject-notes';
 import type { Simulation } from '#harness/simulation/simulation';
+import { SIMULATION_ACTOR } from '#harness/trace/vocabulary';
 import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { describeRecord } from '#kit/store/describe-record';
@@ -13,11 +14,12 @@ export function recordPath(path: readonly Step[], simulation: Simulation): void 
   const sentTwice = path.findIndex((step) => step.kind === 'call' && step.copy === 'first');
   for (const [i, text] of textsOf(path).entries()) {
     const step = path[i]!;
-    // A lock expiration has no actor, so it is shown in the first lane.
-    const [client = lanes.get(names[0]!)!, region] = actorsOf(step).map((name) => lanes.get(name)!);
-    if (step.kind === 'crash') simulation.record(client.actor, 'crash', {});
-    else if (step.kind === 'expire' || region === undefined) recordCall(client, text);
-    else recordRequest({ client, region, text, step, number: 1 + (step.copy === 'second' ? sentTwice : i) });
+    const [client, region] = actorsOf(step).map((name) => lanes.get(name)!);
+    // No client lets a lock expire. Its own client may even be down.
+    if (step.kind === 'expire') simulation.note(SIMULATION_ACTOR, 'fault', () => ({ what: text.what }));
+    else if (step.kind === 'crash') simulation.record(client!.actor, 'crash', {});
+    else if (region === undefined) recordCall(client!, text);
+    else recordRequest({ client: client!, region, text, step, number: 1 + (step.copy === 'second' ? sentTwice : i) });
   }
 }
 
