@@ -16,6 +16,12 @@ test('a run without subjects is shown completely', () => {
   expect(failingPart(trace)).toEqual({ events: trace, isScripted: false, leftOut: 0, names: new Map() });
 });
 
+test('a case that has only a shared store hides the stores and peers of earlier cases', () => {
+  const first = [subject('store 1', 'store 1', 'shared'), subject('peer', 'region 1'), event('store 1', 'write')];
+  const second = [subject('store 2', 'store 1', 'shared'), event('store 2', 'get'), event('world', 'violation')];
+  expect(failingPart([...first, ...second]).events).toEqual([event('store 1', 'get'), event('world', 'violation')]);
+});
+
 test('a group of nodes whose part passed is left out, and the actors of the last group have their names', () => {
   const trace = [
     ...[subject('store 1', 'node 1'), subject('store 2', 'node 2'), send('store 1', 'store 2')],

@@ -39,7 +39,7 @@ interface Subject {
 export function failingPart(whole: readonly TraceEvent[], { writeNumber }: CheckSubject = {}): FailingPart {
   const trace = writeNumber === undefined ? whole : withoutCallsAfter(writeNumber, whole);
   const subjects = subjectsIn(trace);
-  const own = subjects.filter(({ kind }) => kind !== 'shared');
+  const own = subjects.filter((subject) => subject.kind !== 'shared' || beginsLastCase(subject, subjects));
   const shown = shownSubjects(trace, own, findBrokenCall(trace, subjects));
   const hidden = new Set(own.map(({ actor }) => actor));
   for (const { actor } of shown) hidden.delete(actor);
@@ -48,7 +48,7 @@ export function failingPart(whole: readonly TraceEvent[], { writeNumber }: Check
     (event, i) => (i >= start || own.length === 0) && !hidden.has(event.actor) && event.kind !== 'subject',
   );
   const present = new Set(kept.map(({ actor }) => actor));
-  const shared = subjects.filter(({ kind, actor }) => kind === 'shared' && present.has(actor));
+  const shared = subjects.filter((subject) => !own.includes(subject) && present.has(subject.actor));
   // Subjects (the nodes, stores or peers under test) that are not shown need names too, because a message may be
   // addressed to one of them.
   const silent = own.filter((subject) => !shown.includes(subject)).reverse();
@@ -59,7 +59,7 @@ export function failingPart(whole: readonly TraceEvent[], { writeNumber }: Check
   const told = kept.filter(({ kind, actor, data }) => !(kind === 'reader' && data.opened && labNodes.has(actor)));
   return {
     events: told.map((event) => renamed(labNodes.size === 0 ? event : ofLab(event, labNodes), names)),
-    isScripted: shown.some(({ kind }) => kind === ''),
+    isScripted: shown.some(({ kind }) => kind !== 'store'),
     leftOut,
     ...(leftOut > 0 && trace.slice(0, start).some(({ kind }) => kind === 'clause') && { followsClause: true }),
     names,
@@ -73,6 +73,11 @@ function subjectsIn(trace: readonly TraceEvent[]): readonly Subject[] {
   );
   const latest = new Map(subjects.map((subject) => [subject.actor, subject]));
   return subjects.filter((subject) => latest.get(subject.actor) === subject);
+}
+
+/** Whether a shared store replaces that of an earlier case, and the run has failed before any subject has used it. */
+function beginsLastCase(store: Subject, subjects: readonly Subject[]): boolean {
+  return store === subjects.at(-1) && subjects.some((other) => other !== store && other.name === store.name);
 }
 
 /** Keeps the events until the call that has made this write returns, and the last event, which is the verdict. */

@@ -9,6 +9,7 @@ const SAMPLE = [
   'lab2a/vote-compared-with-term-on-disk',
   'lab2c/commit-not-moved-by-restore',
   'lab3a/bad-target-ends-transfer',
+  'lab3b/last-region-is-empty',
   'lab4b/commit-written-again',
   'lab6c/changes-sorted-as-text',
   'lab6c/empty-key-left-out',
