@@ -39,6 +39,11 @@ for (const design of DESIGNS) {
   });
 }
 
+test('a solution with the smallest readies allowed passes the scripted tests of Raft at all sizes', async () => {
+  const grade = { parts: ['lab2ac', 'lab2c', 'lab3a', 'lab5a', 'lab5b', 'lab5c'], isGraded: isScripted };
+  expect(await failuresOf(pool, variationsNamed('lab2a/smallest-readies'), grade)).toEqual([]);
+});
+
 test('a solution that asserts the invariants of its inputs passes all seeds of the scripted tests', async () => {
   const grade = { parts: ['lab2', 'lab3', 'lab4', 'lab5', 'lab6'], isGraded: isScripted };
   expect(await failuresOf(pool, TRUE_ASSERTIONS, grade)).toEqual([]);

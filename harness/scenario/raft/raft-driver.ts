@@ -10,7 +10,10 @@ import { ConfChange, ConfChangeV2, type Entry, EntryType } from '#kit/wire/raft'
 
 export type RaftNodeClass = typeof RaftNode;
 
-/** A node that produces more `Ready` objects than this for one event is considered to be in an endless loop. */
+/**
+ * A node that produces more `Ready` objects than this for one event is considered to be in an endless loop. Those with
+ * new committed entries do not count, because a node may hand out a long backlog in small pieces.
+ */
 const READIES_MAX = 100;
 
 export function isConfChange({ entryType }: Entry): boolean {
@@ -114,10 +117,15 @@ export class RaftDriver {
     event = 'one event',
   ): readonly Ready[] {
     const readies: Ready[] = [];
+    let [counted, handedOut] = [0, 0];
     while (this.node.hasReady()) {
-      if (readies.length === READIES_MAX) throw violation(this.property, this.describeEndless(readies.at(-1)!, event));
-      readies.push(this.node.ready());
-      if (handle(readies.at(-1)!) === false) break;
+      if (counted === READIES_MAX) throw violation(this.property, this.describeEndless(readies.at(-1)!, event));
+      const ready = this.node.ready();
+      readies.push(ready);
+      if (handle(ready) === false) break;
+      const lastCommitted = ready.committedEntries.at(-1)?.index ?? 0;
+      if (lastCommitted > handedOut) handedOut = lastCommitted;
+      else counted++;
     }
     return readies;
   }
