@@ -145,3 +145,57 @@ test('a node that is down receives none of the messages that arrive together', (
   );
   expect(steps).toEqual(['Node 2 loses power.', 'Node 1 sends `append` to node 2.', 'Wrong.']);
 });
+
+/** A request of a client for the key "b", until it arrives at store 1. Its message has the client's number. */
+function arrives(client: number, what: string, transaction?: string): Event[] {
+  const [actor, request] = [`client ${client}`, { transaction, keys: ['"b"'] }];
+  return [
+    [actor, 'invoke', { operation: 1, to: 'store 1', what, request }],
+    [actor, 'send', { message: client, to: 'store 1', type: 'request', summary: what, request }],
+    ['store 1', 'receive', { message: client, from: actor }],
+  ];
+}
+
+describe('the clause of a store whose requests overlap', () => {
+  const [read, clause]: [Event, Event] = [
+    ['store 1', 'get'],
+    ['store 1', 'clause'],
+  ];
+  const write = (number: number, transaction: string): Event => {
+    const batch = [{ verb: 'put', record: 'lock', keys: ['"b"'], transaction, text: 'a lock' }];
+    return ['store 1', 'write', { number, sync: true, batch }];
+  };
+  const answer = (client: number): Event => [
+    'store 1',
+    'send',
+    { message: 10 + client, to: `client ${client}`, type: 'response', summary: 'ok' },
+  ];
+  const callerOfClause = (waiting: readonly number[], ...end: Event[]): string | undefined => {
+    const { steps, clauseStep } = explain([
+      ...arrives(1, 'prewrite', '1'),
+      write(1, '1'),
+      ...waiting.flatMap((client) => arrives(client, 'status', String(client))),
+      ['store 1', 'written', { number: 1 }],
+      answer(1),
+      read,
+      clause,
+      ...end,
+    ]);
+    return clauseStep === undefined ? undefined : steps[clauseStep - 1]!.split(' calls')[0];
+  };
+
+  test('belongs to the only request that has no answer yet', () => {
+    expect(callerOfClause([2], read)).toBe('Client 2');
+  });
+
+  test('belongs to the request that writes or answers at once', () => {
+    expect([callerOfClause([2, 3], write(2, '3')), callerOfClause([2, 3], answer(2))]).toEqual([
+      'Client 3',
+      'Client 2',
+    ]);
+  });
+
+  test('has no step if several requests may have broken it', () => {
+    expect(callerOfClause([2, 3], read, write(2, '3'))).toBeUndefined();
+  });
+});

@@ -5,6 +5,7 @@ import { periodicMessages } from '#harness/report/model/periodic-messages';
 import { stepsOf } from '#harness/report/model/steps';
 import type { ReportEvent } from '#harness/report/report-data';
 import type { LogFacts } from '#harness/trace/facts';
+import { ofKind } from '#harness/trace/trace';
 
 import { RaftBoundary } from './raft-boundary';
 import { type Cause, type IndexedEvent, type Reaction, type Sent, callerOf, requestIn, targetOf } from './reactions';
@@ -62,7 +63,7 @@ class Grouping {
   private readonly descriptions = new Map<string, Reaction['description']>();
   private readonly logs = new Map<string, LogFacts>();
 
-  constructor(events: readonly ReportEvent[]) {
+  constructor(private readonly events: readonly ReportEvent[]) {
     const { messages, transmissions } = transmissionsOf(events);
     this.stores = new Set(events.flatMap(({ kind, actor, isFolded }) => (kind === 'status' && isFolded ? actor : [])));
     const byNumber = new Map(messages.map((message) => [message.number, message]));
@@ -76,6 +77,7 @@ class Grouping {
     // The beginning of a long run may be left out.
     if (!this.nodes.has(actor)) this.nodes.set(actor, new NodeActivity());
     const reaction = this.reactionFor(event, this.nodes.get(actor)!);
+    if (reaction === undefined) return;
     const node = this.nodes.get(actor)!;
     reaction.events.push(event);
     this.current.set(actor, [reaction, event]);
@@ -93,7 +95,8 @@ class Grouping {
     this.noteChanges(event, reaction, node);
   }
 
-  private reactionFor(event: IndexedEvent, node: NodeActivity): Reaction {
+  /** `undefined` for the note of a clause, if the trace does not say which request has broken it. */
+  private reactionFor(event: IndexedEvent, node: NodeActivity): Reaction | undefined {
     const { actor, kind, data } = event;
     switch (kind) {
       case 'invoke': {
@@ -114,6 +117,8 @@ class Grouping {
         return this.raft.repliedFor(event) ?? this.requestOfAnswer(event) ?? this.continued(event, node);
       case 'write':
         return this.requestOfWrite(event) ?? this.continued(event, node);
+      case 'clause':
+        return this.reactionOfClause(event, node);
       case 'raft':
         return data.call === 'start' || data.call === 'propose' || data.call === 'save'
           ? this.continued(event, node)
@@ -155,30 +160,47 @@ class Grouping {
     return Object.assign(input.by, { node: event.actor, index: event.index, at: event.at, input, loss: undefined });
   }
 
+  /** The requests that have arrived at a store, and that it has not answered. */
+  private requestsAt(store: string): Reaction[] {
+    const open = [...this.requests.values()].flatMap((requests) => [...requests.values()]);
+    return open.filter((each) => each.node === store && each.answer === undefined);
+  }
+
   /**
    * The only request of a transaction that a store is handling, and that fits. Such requests overlap, and continue
    * without an input when they get their latches. So the order of the events does not say whose they are.
    */
   private onlyRequestAt(store: string, fits: (request: Reaction) => boolean): Reaction | undefined {
-    const open = [...this.requests.values()].flatMap((requests) => [...requests.values()]);
-    const handled = open.filter((each) => each.node === store && each.answer === undefined);
+    const handled = this.requestsAt(store);
     const [request, other] = handled.filter((each) => requestIn(each).transaction !== undefined && fits(each));
     return other === undefined ? request : undefined;
   }
 
-  private requestOfWrite({ actor, data: { batch = [] } }: IndexedEvent<'write'>): Reaction | undefined {
+  private requestOfWrite({ actor, data: { batch = [] } }: ReportEvent<'write'>): Reaction | undefined {
     return this.onlyRequestAt(actor, (request) => {
       const { transaction, isRead } = requestIn(request);
       return !isRead && batch.some((record) => record.transaction === transaction);
     });
   }
 
-  private requestOfAnswer({ actor, data }: IndexedEvent<'send'>): Reaction | undefined {
-    const request = this.onlyRequestAt(actor, (each) => callerOf(each) === data.to);
-    // A function breaks its clause when it returns, so that note comes just before the answer.
-    const [previous, last] = this.current.get(actor) ?? [];
-    if (request !== undefined && last?.kind === 'clause') request.events.push(previous!.events.pop()!);
-    return request;
+  private requestOfAnswer({ actor, data }: ReportEvent<'send'>): Reaction | undefined {
+    return this.onlyRequestAt(actor, (each) => callerOf(each) === data.to);
+  }
+
+  /** Among overlapping requests of transactions, the one that has just arrived, or that writes or answers at once. */
+  private reactionOfClause(event: IndexedEvent<'clause'>, node: NodeActivity): Reaction | undefined {
+    const { actor, at, index } = event;
+    const [, last] = this.current.get(actor) ?? [];
+    const [byOrder, handled] = [this.continued(event, node), this.requestsAt(actor)];
+    // If the story has the events of Raft, the store also acts without a request.
+    const hasOnlyRequests = !node.described.has('status');
+    if (!hasOnlyRequests || handled.every((each) => requestIn(each).transaction === undefined)) return byOrder;
+    if (last?.kind === 'receive' && last.at === at) return byOrder;
+    if (handled.length === 1) return handled[0];
+    const next = ofKind(this.events.slice(index), 'get', 'next', 'write', 'send').find((each) => each.actor === actor);
+    if (next?.at !== at) return undefined;
+    if (next.kind === 'write') return this.requestOfWrite(next);
+    return next.kind === 'send' ? this.requestOfAnswer(next) : undefined;
   }
 
   private continued(event: IndexedEvent, node: NodeActivity): Reaction {
