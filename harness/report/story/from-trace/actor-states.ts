@@ -69,9 +69,10 @@ export class ActorStates {
 
   private add(event: ReportEvent): void {
     const { kind, data } = event;
+    // The numbers of a crash also count the writes of Raft.
+    for (const records of [this.records, ...this.disk]) records?.add(event);
     // Above Raft, an actor still shows its role, but not its log.
     if (event.isFolded && kind !== 'status') return;
-    for (const records of [this.records, ...this.disk]) records?.add(event);
     if (kind === 'invoke')
       [this.call, this.put] = [{ text: 'waits', is: 'pending' }, plainPut(data.request, this.subject)];
     if (kind === 'return')

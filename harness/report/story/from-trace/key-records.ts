@@ -18,6 +18,7 @@ export class KeyRecords {
   /** The values of the writes since the last sync; `undefined` for a write that does not have the key. */
   private unsynced: (string | undefined)[] = [];
   private lost: string | undefined;
+  private isDown = false;
   /** The last value that has survived a crash, although it was not synced. */
   private lucky: string | undefined;
   private lock: Cell | undefined;
@@ -28,6 +29,7 @@ export class KeyRecords {
   private isTransactional = false;
   /** The last write of the key, and whether it is durable. */
   private last: Cell | undefined;
+  /** The writes in flight, by number. */
   private readonly begun = new Map<number, ReportEvent<'write'>['data']>();
 
   /** @param family the column family of a raw key */
@@ -40,8 +42,9 @@ export class KeyRecords {
     this.followLast({ kind, data } as ReportEvent);
     if (kind === 'write') this.begun.set(data.number, data);
     if (kind === 'written') this.complete(this.begun.get(data.number));
-    if (kind === 'crash') this.crash(data.survived ?? 0);
-    if (kind === 'start') this.lost = undefined;
+    if (kind === 'written') this.begun.delete(data.number);
+    if (kind === 'crash') this.crash(data);
+    if (kind === 'start') [this.lost, this.isDown] = [undefined, false];
     // A write that was in flight at a crash may have survived. A read shows whether it has.
     if (kind === 'get' && this.unsynced.length === 0) this.read(data.stored);
   }
@@ -81,7 +84,11 @@ export class KeyRecords {
         ? { ...cell(this.lost), note: 'lost', is: 'lost' }
         : { ...cell(this.visible), ...(isPending && { note: 'not synced', is: 'pending' }) };
     const isLucky = this.lucky !== undefined && this.lucky === this.durable;
-    return { memory: [memory], disk: [{ ...cell(this.durable), ...(isLucky && { note: 'survived by chance' }) }] };
+    const isEmpty = this.isDown && this.lost === undefined;
+    return {
+      memory: isEmpty ? [] : [memory],
+      disk: [{ ...cell(this.durable), ...(isLucky && { note: 'survived by chance' }) }],
+    };
   }
 
   private complete(write: ReportEvent<'write'>['data'] | undefined): void {
@@ -90,12 +97,16 @@ export class KeyRecords {
     const own = batch.filter(({ keys }) => keys?.[0] === this.key);
     for (const { record, transaction, value } of own) if (record === 'value') this.values.set(transaction, value);
     for (const operation of own) this.applyTransactional(operation);
-    const last = batch.findLast((operation) => this.isRaw(operation));
-    const value = last && (last.value ?? 'nothing');
+    const value = this.rawValueIn(batch);
     this.visible = value ?? this.visible;
     this.unsynced.push(value);
     if (sync && value !== undefined) this.lucky = undefined;
     if (sync) [this.durable, this.unsynced] = [this.visible, []];
+  }
+
+  private rawValueIn(batch: readonly OperationFacts[] = []): string | undefined {
+    const last = batch.findLast((operation) => this.isRaw(operation));
+    return last && (last.value ?? 'nothing');
   }
 
   private isRaw({ record, family, keys }: RecordFacts): boolean {
@@ -119,11 +130,20 @@ export class KeyRecords {
     this.isTransactional = true;
   }
 
-  private crash(survived: number): void {
-    const before = this.visible;
+  private crash({ survived = 0, inFlightSurvived = 0 }: ReportEvent<'crash'>['data']): void {
     const kept = this.unsynced.slice(0, survived).findLast((value) => value !== undefined);
     [this.durable, this.lucky] = [kept ?? this.durable, kept ?? this.lucky];
-    [this.visible, this.unsynced] = [this.durable, []];
-    this.lost = before === this.visible ? undefined : before;
+    this.lost = this.visible === this.durable ? undefined : this.visible;
+    if (inFlightSurvived > 0) this.keepWritesInFlight(inFlightSurvived);
+    [this.visible, this.unsynced, this.isDown] = [this.durable, [], true];
+    this.begun.clear();
+  }
+
+  /** The trace has only the number of those that have survived. Unless that is all of them, the value is not known. */
+  private keepWritesInFlight(count: number): void {
+    const values = [...this.begun.values()].flatMap(({ batch }) => this.rawValueIn(batch) ?? []);
+    if (values.length === 0) return;
+    if (count === this.begun.size) this.durable = this.lucky = values.at(-1);
+    else this.durable = [...new Set([this.durable ?? 'nothing', ...values])].join(' or ');
   }
 }
