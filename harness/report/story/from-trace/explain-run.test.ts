@@ -199,3 +199,45 @@ describe('the clause of a store whose requests overlap', () => {
     expect(callerOfClause([2, 3], read, write(2, '3'))).toBeUndefined();
   });
 });
+
+describe('the story of a wrong read after a crash', () => {
+  const update = (operation: number, what: string, end: object): Event[] => [
+    ['client 1', 'invoke', { operation, to: 'store 1', what, request: { keys: ['"x"'] } }],
+    ['client 1', 'return', { operation, ...end }],
+  ];
+  const updatesTold = (...later: readonly object[]): string[] => {
+    const events: Event[] = [
+      ...update(1, 'update 1', { outcome: 'answered', result: 'ok' }),
+      ...later.flatMap((end, i) => update(i + 2, `update ${i + 2}`, end)),
+      ['client 1', 'invoke', { operation: 9, to: 'store 1', what: 'get', request: { keys: ['"x"'], isRead: true } }],
+      ['client 1', 'return', { operation: 9, outcome: 'answered', result: 'old' }],
+    ];
+    const { steps } = explain(events, { topic: 'written', subject: { key: '"x"', rejects: 'answer' } });
+    return steps.slice(0, -1).map((step) => /update \d/.exec(step)?.[0] ?? step);
+  };
+
+  test('has no update that a store has refused while it was down', () => {
+    const refused = { outcome: 'refused', result: '' };
+    expect(updatesTold(refused, refused)).toEqual(['update 1']);
+  });
+
+  test('has the last acknowledged update, however many without an answer follow it', () => {
+    const unknown = { outcome: 'unknown', result: '' };
+    expect(updatesTold(unknown, unknown, unknown)).toEqual(['update 1', 'update 3', 'update 4']);
+  });
+});
+
+test('a slow disk is no step if only the note of a clause comes before its end', () => {
+  const events = [
+    { at: 1, actor: 'store 1', kind: 'clause', data: {} },
+    { at: 9, actor: 'store 1', kind: 'call', data: { what: 'get' } },
+  ] as ReportEvent[];
+  const slow = {
+    label: 'the disk is slow',
+    kind: 'slow disk',
+    actors: ['store 1'],
+    fromMicros: 2,
+    toMicros: 3,
+  } as const;
+  expect(explain([], { events, faults: [slow] }).steps).not.toContain('The disk is slow.');
+});

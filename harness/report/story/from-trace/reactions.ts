@@ -133,6 +133,11 @@ export function isFault({ cause }: Reaction): boolean {
   return ['loss', 'crash', 'pause', 'fault', 'heal'].includes(cause);
 }
 
+/** Whether a request has not reached its node, because it was lost, or because the node was down. */
+export function hasNotArrived({ loss, input, end }: Reaction): boolean {
+  return (loss !== undefined && input === undefined) || (end?.data.outcome === 'refused' && end.data.result === '');
+}
+
 export function isElection(reaction: Reaction | undefined): boolean {
   return reaction?.cause === 'lead' || reaction?.changes.get('role') === 'leader';
 }

@@ -8,6 +8,7 @@ import {
   callIn,
   endIndex,
   eventsOfKind,
+  hasNotArrived,
   inputText,
   isElection,
   isFault,
@@ -38,17 +39,19 @@ const stepsOfTransaction: Rule = (search) => requestsOfTransaction(search).slice
 
 /**
  * The last writes of the key: of clients if there are any, and of the disk otherwise. If a transaction went wrong, they
- * are the last ones of the others before its end.
+ * are the last ones of the others before its end. If none of them has got an answer, the last one that has is added.
  */
 const lastWrites: Rule = (search) => {
   const [{ key }, own] = [search.subject, requestsOfTransaction(search)];
   const end = own.length === 0 ? Infinity : endIndex(own.at(-1)!);
-  const earlier = search.earlier.filter((each) => each.index < end && !own.includes(each));
+  const earlier = search.earlier.filter((each) => each.index < end && !own.includes(each) && !hasNotArrived(each));
   const requests = earlier.filter((each) => namesKey(requestIn(each), key) && !requestIn(each).isRead);
   const writes = earlier.filter((each) => eventsOfKind(each, 'write').some(({ data }) => namesKey(data.batch, key)));
   const isReplicated = requests.length > 0 && writes.some(({ cause }) => cause === 'delivery' || cause === 'apply');
   const both = new Set([...requests, ...(isReplicated ? [] : writes)]);
-  return earlier.filter((each) => both.has(each)).slice(0, 2);
+  const last = earlier.filter((each) => both.has(each)).slice(0, 2);
+  const isUnknown = last.every((each) => each.end?.data.outcome === 'unknown');
+  return isUnknown ? [...last, requests.find((each) => each.end?.data.outcome === 'answered')] : last;
 };
 
 /** A request of another client that may have changed the same key while the culprit ran. */

@@ -20,7 +20,9 @@ const FAULTS_MAX = 2;
 export function neededFaults(search: CauseSearch, chosen: readonly Reaction[]): Reaction[] {
   const { run, past, focus } = search;
   const end = (run.events[focus.end] ?? run.events.at(-1))?.at ?? 0;
-  const start = Math.min(end, ...chosen.map(({ at }) => at));
+  // The trace may have nothing of a call but its broken clause, as in the padding. No fault has a part in that step.
+  const traced = chosen.filter(({ events }) => events.length !== 1 || events[0]!.kind !== 'clause');
+  const start = Math.min(end, ...traced.map(({ at }) => at));
   const begun = run.faults.filter(({ fromMicros }) => fromMicros <= end).sort((a, b) => a.fromMicros - b.fromMicros);
   const cuts = ofKind(run.events, 'drop').filter(({ data }) => data.why === 'cut');
   const hasCut = (fault: ReportFault): boolean => {
