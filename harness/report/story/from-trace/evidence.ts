@@ -5,7 +5,7 @@ import { isHeartbeat } from '#harness/trace/vocabulary';
 import { type Remark, remarksOn, textOnLink } from './deliveries';
 import { type Focus, focusOf } from './focus';
 import type { RuleSet, Stage } from './levels';
-import { type Reaction, isFault } from './reactions';
+import { type Reaction, eventsOfKind, isFault } from './reactions';
 import { CauseSearch, type Rules, hasSameEffect } from './rules/cause-search';
 import { INPUTS, LEADERS, LOG, RAFT, STORE } from './rules/database';
 import type { Silence } from './rules/effects';
@@ -153,8 +153,15 @@ function addsNothing(step: Reaction, faults: readonly Reaction[], { focus, subje
     return finalCrashes.some(({ node, at }) => node === step.node && at === step.at);
   }
 
-  // Once the wrong call is known, a heartbeat that changes only the leader's bookkeeping explains nothing.
-  if (focus.clause === undefined || step === focus.clause || subject.isAboutHeartbeats) return false;
+  if (focus.clause === undefined || step === focus.clause) return false;
+
+  // Once the wrong call is known, a slow disk explains nothing. Nor does a request whose write a crash has undone.
+  const undoes = (crash: Reaction): boolean =>
+    crash.interrupted?.includes(step) === true && eventsOfKind(crash, 'crash')[0]?.data.inFlightSurvived === 0;
+  if (step.planned?.kind === 'slow disk' || (step.end?.data.outcome === 'unknown' && faults.some(undoes))) return true;
+
+  // Nor does a heartbeat that changes only the leader's bookkeeping.
+  if (subject.isAboutHeartbeats) return false;
   const receivesHeartbeat = step.cause === 'delivery' && isHeartbeat(step.input?.send.data.type ?? '');
   return receivesHeartbeat && [...step.changes.keys()].every((name) => subject.progressFields.has(name));
 }

@@ -16,7 +16,8 @@ function explain(events: readonly Event[], run: Partial<FailedRun> = {}) {
     events: events.map(([actor, kind, data = {}]) => ({ at: 1, actor, kind, data }) as ReportEvent),
     ...run,
   });
-  return { steps: story.steps.map(({ say }) => say), clauseStep };
+  const minor = story.steps.filter(({ isMinor }) => isMinor).map(({ say }) => say);
+  return { steps: story.steps.map(({ say }) => say), minor, clauseStep };
 }
 
 function call(node: string, what: string, ...effects: readonly Event[]): Event[] {
@@ -240,4 +241,26 @@ test('a slow disk is no step if only the note of a clause comes before its end',
     toMicros: 3,
   } as const;
   expect(explain([], { events, faults: [slow] }).steps).not.toContain('The disk is slow.');
+});
+
+test('beside a clause, a slow disk and an unanswered write that a crash has undone are minor steps', () => {
+  const slow = {
+    label: 'the disk is slow',
+    kind: 'slow disk',
+    actors: ['store 1'],
+    fromMicros: 0,
+    toMicros: 2,
+  } as const;
+  const events: Event[] = [
+    ['store 1', 'clause'],
+    ...arrives(1, 'put'),
+    ['store 1', 'write', { number: 1, sync: true, batch: [] }],
+    ['store 1', 'crash', { inFlightSurvived: 0 }],
+    ['client 1', 'return', { operation: 1, outcome: 'unknown', result: '' }],
+    ['store 1', 'start'],
+    ['client 2', 'invoke', { operation: 1, to: 'store 1', what: 'get', request: { keys: ['"b"'], isRead: true } }],
+    ['client 2', 'return', { operation: 1, outcome: 'answered', result: 'old' }],
+  ];
+  const { minor } = explain(events, { topic: 'written', subject: { rejects: 'answer' }, faults: [slow] });
+  expect(minor).toEqual(['The disk is slow.', 'Client 1 calls `put`, and gets no answer.']);
 });
