@@ -167,6 +167,8 @@ export interface Moment {
   readonly lines: readonly ActingLine[];
   /** The events that can happen next, earliest first. The first one runs unless the user decides otherwise. */
   readonly pending: readonly PendingEvent[];
+  /** The number of steps before the first pending event. They belong to ended incarnations, and do nothing. */
+  readonly staleSteps: number;
   readonly stores: readonly StoreState[];
   /**
    * The state of the stores before the last event, for highlighting changes. Empty in an answer to `until` or

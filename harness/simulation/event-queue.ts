@@ -16,6 +16,8 @@ export interface LocalEvent {
   readonly actor: string;
   /** Returns a one-line description of the event. */
   readonly about?: () => string;
+  /** Whether the incarnation that waits for the event has ended. Such an event still takes a step, but does nothing. */
+  readonly isStale?: () => boolean;
 }
 
 export interface MessagesInFlight {

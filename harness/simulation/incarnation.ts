@@ -1,4 +1,4 @@
-import type { EventSubject } from '#harness/simulation/event-queue';
+import type { LocalEvent } from '#harness/simulation/event-queue';
 import type { HeldWaits, Wait } from '#harness/simulation/held-waits';
 import type { SimulatedClock } from '#harness/simulation/simulated-clock';
 import type { Simulation } from '#harness/simulation/simulation';
@@ -37,18 +37,19 @@ export class Incarnation {
   /** The events that arrived during a pause and have not been delivered yet; `undefined` if there are none. */
   private waiting: (() => void)[] | undefined;
   private readonly onDeath = new Set<() => void>();
-  readonly timers: EventSubject;
-  private readonly operations: EventSubject;
-  private readonly arrivals: EventSubject;
+  readonly timers: LocalEvent;
+  private readonly operations: LocalEvent;
+  private readonly arrivals: LocalEvent;
 
   constructor(
     readonly simulation: Simulation,
     private readonly host: IncarnationHost,
   ) {
     const { actor } = host;
-    this.timers = { kind: 'timer', actor };
-    this.operations = { kind: 'disk', actor };
-    this.arrivals = { kind: 'arrival', actor };
+    const isStale = (): boolean => this.dead;
+    this.timers = { kind: 'timer', actor, isStale };
+    this.operations = { kind: 'disk', actor, isStale };
+    this.arrivals = { kind: 'arrival', actor, isStale };
   }
 
   get actor(): string {
@@ -166,8 +167,8 @@ export class Incarnation {
   }
 
   /** Creates the `EventSubject` that describes a disk operation in the debugger. */
-  operation(about: () => string): EventSubject {
-    return this.simulation.describesEvents ? { kind: 'disk', actor: this.actor, about } : this.operations;
+  operation(about: () => string): LocalEvent {
+    return this.simulation.describesEvents ? { ...this.operations, about } : this.operations;
   }
 
   /** Delivers an external event, such as a message. A slow store receives events late, but in the order of arrival. */

@@ -112,12 +112,23 @@ export class PageSession {
     return this.moment.step;
   }
 
+  /** The next step on this branch, without the stale steps in which the user has decided nothing. */
+  private get nextStep(): number {
+    const decided = this.branch.decisions.find(({ step }) => step > this.step);
+    return Math.min(this.stepOfFirstEvent, decided?.step ?? Infinity);
+  }
+
+  /** The step in which the earliest pending event runs, if there is no decision. */
+  private get stepOfFirstEvent(): number {
+    return this.step + this.moment.staleSteps + 1;
+  }
+
   /**
    * The decision for the next step on this branch: the user's earlier decision if there is one, or else to run the
    * earliest pending event.
    */
   get following(): Decision | undefined {
-    const decided = this.branch.decisions.find(({ step }) => step === this.step + 1);
+    const decided = this.branch.decisions.find(({ step }) => step === this.nextStep);
     if (decided !== undefined) return withoutStep(decided);
     const first = this.moment.pending[0];
     return first && { do: 'run', event: first.id };
@@ -154,7 +165,7 @@ export class PageSession {
   forward(): void {
     this.go(() => {
       const { trace, steps, decisions } = this.branch;
-      const recorded = trace[firstAfter(trace, this.step)]?.step ?? Math.max(steps, this.step + 1);
+      const recorded = trace[firstAfter(trace, this.step)]?.step ?? Math.max(steps, this.nextStep);
       return Math.min(recorded, decisions.find(({ step }) => step > this.step)?.step ?? Infinity);
     });
   }
@@ -177,13 +188,13 @@ export class PageSession {
 
   private async decide(decision: Decision): Promise<void> {
     const { branch, step, following } = this;
-    if (same(decision, following)) return this.show(branch, step + 1);
+    if (same(decision, following)) return this.show(branch, this.nextStep);
     const isFirst = same(decision, { do: 'run', event: this.moment.pending[0]?.id ?? '' });
     const decisions = [
       ...branch.decisions.filter((one) => one.step <= step),
       ...(isFirst ? [] : [{ ...decision, step: step + 1 }]),
     ];
-    await this.show(this.fork(decisions, step), step + 1);
+    await this.show(this.fork(decisions, step), isFirst ? this.stepOfFirstEvent : step + 1);
   }
 
   /**

@@ -109,7 +109,7 @@ function otherDecisions(
   faults: readonly FaultKind[],
 ): readonly (readonly DecisionAt[])[] {
   const next = decided.next();
-  if (next?.subject === undefined) return [];
+  if (next?.subject === undefined || decided.staleSteps() > 0) return [];
   const { subject } = next;
   const actor = actorOf(subject);
   const latest = next.at + (survives(faults, 'delays') ? LATENESS_MAX.withDelays : LATENESS_MAX.without);

@@ -283,6 +283,7 @@ export class WorkerSession {
         at: simulation.now,
         traceHash: combineHashes([simulation.trace.digest()]),
         trace: traceAfter(run, knownSteps),
+        staleSteps: decided.staleSteps(),
         lines: linesOf(run.traceFrom(step)),
         ...lastStep,
         ...withOffers(state, decisions),

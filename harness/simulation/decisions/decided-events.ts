@@ -70,7 +70,10 @@ export class DecidedEvents implements EventSchedule {
 
   private decided(decision: DecisionAt): ScheduledEvent | undefined {
     if (!('event' in decision)) return this.inserted(() => this.effects!.apply(decision));
-    const event = this.channels().find(({ name }) => name === decision.event)?.events[0];
+    // A replay file may have chosen a stale event, which is in no channel.
+    const event =
+      this.channels().find(({ name }) => name === decision.event)?.events[0] ??
+      this.queue.pending().find(({ subject }) => subject !== undefined && channelOf(subject) === decision.event);
     if (event === undefined) return undefined;
     // A client's request can be sent at any time, so it runs now. Any other event cannot run before its scheduled time.
     const chosen = event.subject?.kind === 'request' ? { ...event, at: this.now } : { ...event };
@@ -83,24 +86,41 @@ export class DecidedEvents implements EventSchedule {
     return { at: this.now, order: 0, run, subject: undefined };
   }
 
-  /** The pending events that a decision can choose, by channel. Channels are sorted by their first events. */
+  /**
+   * The pending events that a decision can choose, by channel. Channels are sorted by their first events. Stale events
+   * are left out. In a replay file, the plain name of a channel means its first event, even a stale one. So a channel
+   * has a longer name while a stale event precedes its own.
+   */
   channels(): readonly Channel[] {
     const channels = new Map<string, { name: string; subject: EventSubject; events: ScheduledEvent[] }>();
+    const behindStale = new Set<string>();
     for (const event of this.queue.pending()) {
       const { subject } = event;
       if (subject === undefined) continue;
-      const name = channelOf(subject);
-      const channel = channels.get(name);
-      if (channel === undefined) channels.set(name, { name, subject, events: [event] });
-      else channel.events.push(event);
+      const source = channelOf(subject);
+      const name = behindStale.has(source) ? `${source} since the restart` : source;
+      if (isStale(event)) behindStale.add(source);
+      else if (channels.has(source)) channels.get(source)!.events.push(event);
+      else channels.set(source, { name, subject, events: [event] });
     }
     return [...channels.values()];
   }
 
-  /** The event that runs next if there is no decision. */
+  /** The event that runs next if there is no decision, apart from stale events. */
   next(): ScheduledEvent | undefined {
-    return this.queue.pending()[0];
+    return this.queue.pending().find((event) => !isStale(event));
   }
+
+  /** The number of stale events that take their steps before `next`. */
+  staleSteps(): number {
+    const pending = this.queue.pending();
+    const next = pending.findIndex((event) => !isStale(event));
+    return next === -1 ? pending.length : next;
+  }
+}
+
+function isStale({ subject }: ScheduledEvent): boolean {
+  return subject?.kind !== 'message' && subject?.isStale?.() === true;
 }
 
 /** The actor at which an event happens. For a message, this is the receiver. */
