@@ -19,7 +19,7 @@ import type { TestRun } from '#grader/run/test-run';
 import type { ExplainedFailure } from '#grader/worker/task';
 import type { FailureReport } from '#harness/report/report-data';
 import { actorsOf, reportEvents, withoutIdle } from '#harness/report/report-events';
-import { reportFault } from '#harness/report/report-fault';
+import { reportFaults } from '#harness/report/report-fault';
 import type { Clue } from '#harness/report/story/clue';
 import { type ExplainedRun, explainRun } from '#harness/report/story/from-trace/explain-run';
 import type { Story } from '#harness/report/story/story';
@@ -73,7 +73,7 @@ export function reportData(
     settings: changedSettings(test, explained.variation.settings, explained.variation.sizes),
     threshold: explained.threshold,
     // Faults and the history exist only for simulated stores, not in a scripted test.
-    faults: isScripted ? [] : faults.map((fault) => reportFault(fault, names)),
+    faults: isScripted ? [] : reportFaults(faults, events, names),
     decidedFaults: explained.decidedFaults,
     illegalOperations: operations ?? [],
     anomaly,

@@ -1,7 +1,7 @@
 import { type Fault, descriptionOf } from '#harness/simulation/faults/kinds';
-import type { ReportFault } from '#harness/report/report-data';
+import type { ReportEvent, ReportFault } from '#harness/report/report-data';
 import { type Address, actorName } from '#harness/simulation/address';
-import { toMicroseconds } from '#harness/simulation/simulation';
+import { MICROSECONDS_PER_MILLISECOND, toMicroseconds } from '#harness/simulation/simulation';
 import { withNames } from '#harness/trace/renamed';
 
 /**
@@ -20,4 +20,36 @@ export function reportFault(fault: Fault, names: ReadonlyMap<string, string> = n
     fromMicros: toMicroseconds(fromMs),
     toMicros: toMs === Infinity ? null : toMicroseconds(toMs),
   };
+}
+
+/**
+ * The faults of a run, with its crashes as they have happened. A planned crash can wait for a call, and the end of
+ * another crash can restart its store early, so only the events say when a store was down.
+ */
+export function reportFaults(
+  plan: readonly Fault[],
+  events: readonly ReportEvent[],
+  names: ReadonlyMap<string, string>,
+): ReportFault[] {
+  const omittedUntil = events.findLast(({ kind, isFolded }) => kind === 'omitted' && !isFolded)?.at ?? -1;
+  const unlisted = new Set(events.filter(({ kind }) => kind === 'crash'));
+  return plan.flatMap((fault) => {
+    const planned = reportFault(fault, names);
+    if (fault.kind !== 'crash') return [planned];
+    const { actors, fromMicros, toMicros, label } = planned;
+    if (fromMicros <= omittedUntil) return [{ ...planned, label: `planned: ${label}` }];
+    const crashes = [...unlisted].filter(
+      ({ actor, at }) => actors.includes(actor) && at >= fromMicros && at <= (toMicros ?? Infinity),
+    );
+    for (const crash of crashes) unlisted.delete(crash);
+    return crashes.map((crash) => reportFault({ ...fault, afterCalls: 0, ...outageOf(crash, events) }, names));
+  });
+}
+
+function outageOf(crash: ReportEvent, events: readonly ReportEvent[]): { atMs: number; downMs: number } {
+  const start = events
+    .slice(events.indexOf(crash))
+    .find(({ kind, actor }) => kind === 'start' && actor === crash.actor);
+  const downMicros = (start?.at ?? Infinity) - crash.at;
+  return { atMs: crash.at / MICROSECONDS_PER_MILLISECOND, downMs: downMicros / MICROSECONDS_PER_MILLISECOND };
 }

@@ -172,3 +172,10 @@ test('the causal past contains earlier events of the same actor, and the causal 
   expect([...causalPast(run, 5)]).toEqual([1, 1, 0, 0, 1, 1]);
   expect([...causalPast(run, 2)]).toEqual([1, 1, 1, 0, 0, 0]);
 });
+
+test('a crash tells the complete writes that it keeps from those that were in flight', () => {
+  const crash = event(1, 'store 1', 'crash', { lost: 0, survived: 2, inFlightSurvived: 1 });
+  expect(describeEvent(runModelOf(tinyReport([crash])), 0)).toBe(
+    'crashes, keeps 2 unsynced writes and 1 write that was in flight',
+  );
+});
