@@ -60,3 +60,10 @@ test('the last arrow counts the messages for which the picture has no room', () 
     `(2 more in State) kind ${MESSAGES_MAX - 1}`,
   ]);
 });
+
+test('a lock that was being written is shown only once after its write is complete', () => {
+  const disk: DiskRecord[] = [{ id: 'b', text: 'lock of "b"', state: 'in flight' }];
+  const keys = [{ key: '"b"', lock: 'delete by transaction 20', versions: [] }];
+  const { state } = boxes([store(1, { disk })], [store(1, { keys })])[0]!;
+  expect(state.rows).toEqual({ lock: [{ text: '"b"', note: 'delete by transaction 20' }], versions: [] });
+});

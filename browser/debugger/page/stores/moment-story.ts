@@ -44,11 +44,17 @@ export function momentStory(shown: MomentShown): Story {
   for (const [name, now] of boxesNow) {
     const before = boxesBefore.get(name) ?? now;
     const kind = isClientActor(name) || isScheduler(name, shown) ? 'client' : 'machine';
-    actors.push({ name, kind, state: withCounts(before) });
+    actors.push({ name, kind, state: withCounts(withRowsOf(now, before)) });
     boxesOfStep.set(name, shortened(now, before));
   }
   const step = { say: '', state: Object.fromEntries(boxesOfStep), messages: messagesAt(trace, moment.step) };
   return { actors, steps: [step] };
+}
+
+/** Removes the rows that a box no longer has. A story would keep them, with their old cells. */
+function withRowsOf(now: ActorState, before: ActorState): ActorState {
+  const rows = Object.entries(before.rows ?? {}).filter(([label]) => now.rows?.[label] !== undefined);
+  return { ...before, rows: Object.fromEntries(rows) };
 }
 
 /** The box of each actor after a step, by its name. `stores` are the states of the stores after that step. */
