@@ -207,6 +207,23 @@ describeInBrowser('the report page', () => {
     await close(page);
   });
 
+  it('breaks only the long words of a table with four columns, and the table fits a phone', async () => {
+    const lock = 'Delete by 20, primary "a", TTL 3000';
+    const comparison = [
+      { label: 'write of "b" at 10', before: 'nothing', expected: 'Rollback by 10', yours: 'Rollback by 10' },
+      { label: 'lock of "b"', before: lock, expected: lock, yours: 'nothing' },
+      { label: 'value', before: `0x${'ab'.repeat(50)}`, expected: 'transactions', yours: 'transactions' },
+    ];
+    const page = await openStory({ ...sampleReport(), clues: [], story: { ...sampleReport().story, comparison } });
+    for (const width of [1280, 720, 390]) {
+      await page.setViewportSize({ width, height: 800 });
+      const table = (await page.locator('.story-comparison').boundingBox())!;
+      expect(await page.evaluate(BROKEN_WORDS)).toEqual([]);
+      expect(table.x + table.width).toBeLessThan(width);
+    }
+    await close(page);
+  });
+
   it('shows all steps of the largest story, on a phone too, and its boxes have one size in all steps', async () => {
     const page = await openStory({ ...sampleReport(), story: largestStory(), clues: [FACT, GUESS] });
     for (const width of [1280, 390]) {

@@ -155,12 +155,14 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
 .story-withheld > summary { width: fit-content; padding: 6px 14px; border: 1px solid var(--line); border-radius: 8px;
   color: var(--blue); cursor: pointer; }
 .story-clause figcaption b { font-size: 17px; }
-.story-values { display: grid; gap: 10px; justify-items: start; padding: 12px 16px; }
+.story-values { display: grid; gap: 10px; justify-items: start; padding: 12px 16px; overflow-x: auto; }
 .story .story-comparison { display: table; width: auto; margin: 0; border-collapse: collapse;
   font: 13px/20px var(--mono); }
 .story .story-comparison :is(th, td) { padding: 3px 10px; border: 0; border-bottom: 1px solid var(--line);
-  font: inherit; text-align: left; vertical-align: top; }
-.story .story-comparison th { max-width: 24ch; color: var(--soft); overflow-wrap: break-word; }
+  font: inherit; text-align: left; vertical-align: top; overflow-wrap: normal; }
+.story .story-comparison th { max-width: 24ch; color: var(--soft); }
+.story-long { overflow-wrap: anywhere; }
+th > .story-long { overflow-wrap: break-word; }
 .story .story-comparison thead th { white-space: nowrap; }
 .story .story-comparison td.story-differs { background: var(--red-soft); box-shadow: inset 3px 0 var(--red);
   font-weight: 700; }
@@ -174,5 +176,13 @@ ${variable('at', upTo(LABEL_POSITIONS - 1))}
   .story-scene { padding: 12px 6px; }
   .story-actor { padding: 6px 4px; }
   .story-head { font-size: 14px; }
+  /* A phone has no room for the columns, so the values of a row are below each other. */
+  .story .story-comparison { width: 100%; }
+  .story .story-comparison thead { display: none; }
+  .story .story-comparison tbody :is(th, td) { display: block; max-width: none; }
+  .story .story-comparison tbody th { padding-top: 10px; color: var(--ink); font-weight: 700; }
+  .story .story-comparison tbody td { padding-left: calc(10px + 9ch); }
+  .story .story-comparison tbody td::before { content: attr(data-title); display: inline-block; width: 9ch;
+    margin-left: -9ch; color: var(--soft); }
 }
 `;
