@@ -113,6 +113,8 @@ test('the first failing part has the whole budget for shrinking, and the later p
 test('a run with few events but much work gets no report, unless it is shown first', async () => {
   const { folder, discard } = withReplacements([
     ['lab1/raw-api.ts', 'const entry = await iterator.next();', 'const entry = await new Promise(() => {});'],
+    // The second test writes large batches while its scan waits. This makes them four times as large.
+    ['lab1/standalone-storage.ts', 'engine.write(batch,', 'engine.write([batch, batch, batch, batch].flat(),'],
   ]);
   const { parts, tests } = select({ parts: ['lab1'], test: ['scan-bounds', 'scan-is-one-moment'], seeds: 1 }, EDITION);
   const folders = foldersFor({ name: 'labs', folder }, parts, new Set());
