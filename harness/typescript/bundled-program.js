@@ -11,6 +11,8 @@ const { crc32 } = require('node:zlib');
 const { readCheckedFile, writeCheckedFile } = require('./cache-file.js');
 const { cachedBundle } = require('./cached-bundles.js');
 
+require('./no-fast-api-calls.js');
+
 /** @type {import('./cached-bundles.js').BundleOptions} */
 const OPTIONS = {
   bundle: true,

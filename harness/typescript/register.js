@@ -14,6 +14,9 @@ const { readKeyedText, writeKeyedText } = require('./cache-file.js');
 const { loadCompiler, runCompiler } = require('./load-compiler.js');
 const { plainExports } = require('./plain-exports.js');
 
+// Cached bytecode is valid only for the same options of V8, so this comes before the cache is opened.
+require('./no-fast-api-calls.js');
+
 /** @typedef {NodeJS.Module & { _compile(code: string, file: string, format: string): void }} LoadingModule */
 
 const ROOT = path.join(__dirname, '..', '..');
