@@ -77,7 +77,9 @@ test('a snapshot that is queued during a read waits for the ready, and does not 
   }
   leader.compact(leader.status().applied);
   const typesOf = (messages: readonly Message[]): MessageType[] => messages.map(({ msgType }) => msgType);
-  const early = leader.takeMessagesOf(() => leader.readIndex(bytesOf('r')));
+  const { length } = leader.inspect().messages;
+  leader.readIndex(bytesOf('r'));
+  const early = leader.takeMessagesFrom(length);
   expect(typesOf(early)).toEqual([MessageType.MsgHeartbeat, MessageType.MsgHeartbeat]);
   expect(typesOf(leader.ready().messages)).toEqual([MessageType.MsgSnapshot]);
 });

@@ -346,27 +346,6 @@ test('a majority is more than half of the members; with joint consensus, learner
   expect([agreeing(node, 1, 4), agreeing(node, 1, 2)]).toEqual([false, true]);
 });
 
-test('no message is taken early before its term is durable', () => {
-  const node = makeNode();
-  expect(node.takeMessagesOf(() => node.campaign())).toEqual([]);
-  node.step(from(2, MessageType.MsgRequestVoteResponse));
-  expect(node.takeEarlyAppends()).toEqual([]);
-  expect(settle(node).map(({ msgType }) => msgType)).toContain(MessageType.MsgAppend);
-});
-
-test('messages that are taken early commit only durable entries, and appends are merged', () => {
-  const leader = makeLeader();
-  const accept = (index: number): void => leader.step(from(2, MessageType.MsgAppendResponse, { index }));
-  accept(1);
-  settle(leader);
-  for (const data of ['a', 'b']) leader.propose(bytesOf(data));
-  const appends = leader.takeEarlyAppends().filter(({ to }) => to === 2);
-  expect(appends.map(({ index, entries }) => [index, entries.length])).toEqual([[1, 2]]);
-  accept(3);
-  const heartbeats = leader.takeMessagesOf(() => leader.tick()).filter(({ to }) => to === 2);
-  expect([leader.status().commit, heartbeats]).toMatchObject([3, [{ msgType: MessageType.MsgHeartbeat, commit: 1 }]]);
-});
-
 test('an expedited rejection does not count as a heartbeat response', () => {
   const leader = makeLeader();
   leader.stepExpedited(from(3, MessageType.MsgAppendResponse, { reject: true }));

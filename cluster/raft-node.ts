@@ -27,7 +27,6 @@ import {
 } from './raft/elections';
 import { countHeartbeatResponse, handleMessage, startTransfer } from './raft/handle-message';
 import { conflictsWithCommitted, learnCommitted } from './raft/learn-committed';
-import { mergeAppends } from './raft/merge-appends';
 import { type Quorum, quorumOf } from './raft/quorum';
 import { fixFields } from './raft/fix-fields';
 
@@ -277,28 +276,6 @@ export class RaftNode {
     const { messages } = this.#state;
     this.#state.messages = messages.filter(({ msgType }) => msgType !== MessageType.MsgAppend);
     return messages.filter(({ msgType }) => msgType === MessageType.MsgAppend);
-  }
-
-  /**
-   * Like `takeMessagesFrom` for the messages that `event` adds, with the safety rules applied: it takes none before the
-   * term is durable, and limits their commit index to the durable entries. For the events of reads without the log.
-   */
-  takeMessagesOf(event: () => void): Message[] {
-    const { length } = this.#state.messages;
-    event();
-    return this.takeEarly(() => this.takeMessagesFrom(length));
-  }
-
-  /** Like `takeAppends` for a leader, with the same safety rules as `takeMessagesOf`. Merges consecutive appends. */
-  takeEarlyAppends(): Message[] {
-    const { role, config } = this.#state;
-    return role === 'leader' ? this.takeEarly(() => mergeAppends(this.takeAppends(), config.maxAppendBytes)) : [];
-  }
-
-  private takeEarly(take: () => Message[]): Message[] {
-    const { persisted, term, log } = this.#state;
-    if (persisted.term !== term) return [];
-    return take().map((message) => ({ ...message, commit: Math.min(message.commit, log.stable) }));
   }
 
   hasReady(): boolean {
