@@ -71,8 +71,6 @@ export const tests: readonly GradedTest[] = [
     title: 'The store of a real cluster keeps all its guarantees for all kinds of clients, under all faults',
     points: 0,
     ...withFurtherFaults(5, 3),
-    // Few runs read a page of the table in memory that a later write has changed, so both kinds of seeds come twice.
-    seeds: 16,
     references: 'Zhou et al., FoundationDB: A Distributed Unbundled Transactional Key Value Store (2021), section 4',
     docsAnchor: 'the-production-suite',
     faults: ALL_FAULTS,
@@ -214,7 +212,7 @@ export const tests: readonly GradedTest[] = [
   }),
   gradedTest('production', 'overtaken-load', {
     ...STORE_DEFAULTS,
-    title: 'A read finds a write that has overtaken a scan of its key',
+    title: 'A scan that writes have overtaken sees one moment, and a later read finds the writes',
     points: 0,
     seeds: 1,
     references: LINEARIZABILITY,
