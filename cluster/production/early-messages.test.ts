@@ -1,4 +1,3 @@
-import { mergeAppends } from '#cluster/raft/merge-appends';
 import type { Peer, PeerDriver } from '#cluster/store/peer';
 import type { StorePolicies } from '#cluster/store/policies';
 import { makeEntry, makeMessage } from '#kit/raft/message';
@@ -7,6 +6,7 @@ import type { RaftMessage } from '#kit/wire/raft-server';
 
 import { sendEarly, type SendingPeer, withEarlyMessages } from './early-messages';
 import { sendExpeditedHeartbeats } from './writes/expedited-heartbeats';
+import { mergeAppends } from './writes/merge-appends';
 import { sendPipelinedAppends } from './writes/pipelined-appends';
 
 function append(index: number, bytes: number): Message {
