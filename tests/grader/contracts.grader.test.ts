@@ -34,28 +34,30 @@ test('each function that students must write has a contract', () => {
 
 const SECOND_SOLUTION = foldersIn(temporarySecondSolution());
 
-test('no contract fires for the second solution, or changes its runs', async () => {
-  expect(await alarmsOf(SECOND_SOLUTION, { methods: ['scripted'], comparesHashes: true })).toEqual([]);
-});
+test.each(PARTS_WITH_CONTRACTS.filter(({ folder }) => folder in SECOND_SOLUTION))(
+  'no contract fires for the second solution in $name, or changes its runs',
+  async (part) => {
+    expect(await alarmsOf(part, SECOND_SOLUTION, { methods: ['scripted'], comparesHashes: true })).toEqual([]);
+  },
+);
 
-test('no contract fires for a solution with a variation of each part', async () => {
-  const alarms = withVariations(variedSolutions(PARTS_WITH_CONTRACTS)[0]!, (folders) =>
-    alarmsOf(folders, { methods: ['scripted'] }),
+test.each(PARTS_WITH_CONTRACTS)(
+  'no contract fires in $name for a solution with a variation of each part',
+  async (part) => {
+    const alarms = withVariations(variedSolutions(PARTS_WITH_CONTRACTS)[0]!, (folders) =>
+      alarmsOf(part, folders, { methods: ['scripted'] }),
+    );
+    expect(await alarms).toEqual([]);
+  },
+);
+
+const MUTANTS = generateMutants(PARTS_WITH_CONTRACTS);
+const HARMLESS = PARTS_WITH_CONTRACTS.flatMap((part) => readHarmless([part]).map(({ id }) => [id, part] as const));
+
+test.each(HARMLESS)('no contract fires for %s, which is listed as harmless', async (id, part) => {
+  const { edits } = MUTANTS.find((mutant) => mutant.id === id)!;
+  const alarms = withVariations([{ id, folder: part.folder, edits }], (folders) =>
+    alarmsOf(part, folders, { methods: ['scripted'], isQuick: true }),
   );
   expect(await alarms).toEqual([]);
-});
-
-test('no contract fires for a mutant that is listed as harmless', async () => {
-  const mutants = generateMutants(PARTS_WITH_CONTRACTS);
-  const alarms: string[] = [];
-  for (const { name, folder } of PARTS_WITH_CONTRACTS) {
-    for (const { id } of readHarmless([{ name, folder }])) {
-      const { edits } = mutants.find((mutant) => mutant.id === id)!;
-      const [first] = await withVariations([{ id, folder, edits }], (folders) =>
-        alarmsOf(folders, { methods: ['scripted'], part: name, isQuick: true }),
-      );
-      if (first !== undefined) alarms.push(`${id} in ${first}`);
-    }
-  }
-  expect(alarms).toEqual([]);
 });

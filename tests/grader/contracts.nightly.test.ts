@@ -17,17 +17,21 @@ const methods = ['scripted', 'simulation'] as const;
 
 const SECOND_SOLUTION = foldersIn(temporarySecondSolution());
 
-test('no contract fires for the second solution, or changes its runs', async () => {
-  const options = { methods: [...methods, 'exploration' as const], comparesHashes: true };
-  expect(await alarmsOf(SECOND_SOLUTION, options)).toEqual([]);
-});
+test.each(PARTS_WITH_CONTRACTS.filter(({ folder }) => folder in SECOND_SOLUTION))(
+  'no contract fires for the second solution in $name, or changes its runs',
+  async (part) => {
+    const options = { methods: [...methods, 'exploration' as const], comparesHashes: true };
+    expect(await alarmsOf(part, SECOND_SOLUTION, options)).toEqual([]);
+  },
+);
 
-test('no contract fires for the reference of the latest release', async () => {
-  expect(await alarmsOf(foldersIn(RELEASED_SOLUTION), { methods })).toEqual([]);
+test.each(PARTS_WITH_CONTRACTS)('no contract fires in $name for the reference of the latest release', async (part) => {
+  expect(await alarmsOf(part, foldersIn(RELEASED_SOLUTION), { methods })).toEqual([]);
 });
 
 for (const variations of variedSolutions(PARTS_WITH_CONTRACTS)) {
-  test(`no contract fires for ${variations.map(({ id }) => id).join(', ')}`, async () => {
-    expect(await withVariations(variations, (folders) => alarmsOf(folders, { methods }))).toEqual([]);
+  const ids = variations.map(({ id }) => id).join(', ');
+  test.each(PARTS_WITH_CONTRACTS)(`no contract fires in $name for ${ids}`, async (part) => {
+    expect(await withVariations(variations, (folders) => alarmsOf(part, folders, { methods }))).toEqual([]);
   });
 }
