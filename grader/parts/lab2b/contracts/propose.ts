@@ -9,7 +9,7 @@ import type { Callback } from '#kit/store/callback';
 import { decodeCommand, encodeCommand } from '#kit/store/command';
 import { describeCommand } from '#kit/store/describe-command';
 import { hasPeer } from '#kit/store/region';
-import type { PeerRaft, Proposal, StorePeer } from '#kit/store/store-peer';
+import type { PeerRaft, StorePeer } from '#kit/store/store-peer';
 import { CmdType, type RaftCmdRequest } from '#kit/wire/raft-command';
 import type * as Propose from '#labs/lab2b/propose';
 
@@ -87,7 +87,7 @@ export const PROPOSE: Contracts<typeof Propose> = {
  * has several reasons, it may choose any of them.
  */
 class ProposeCall {
-  private readonly proposalsBefore: readonly Proposal[];
+  private readonly proposalsBefore: readonly Position[];
   /** The state of the Raft node when the call began. */
   private readonly node: Role;
   /** The outcomes that are correct instead of a proposal. */
@@ -104,7 +104,7 @@ class ProposeCall {
   ) {
     const { role, term, leader } = roleOf(peer.raft);
     this.node = { role, term, leader };
-    this.proposalsBefore = peer.proposals.map((proposal) => ({ ...proposal }));
+    this.proposalsBefore = peer.proposals.map(({ index, term }) => ({ index, term }));
     this.refusals = refusalsFor(peer, command, this.node);
     call.given(() => this.describeInputs());
     call.watch(peer.raft, 'propose', (effect, data) => {
