@@ -6,8 +6,8 @@ const { default: Sequencer } = require('@jest/test-sequencer');
 
 /** The test files that take longest, the longest first. */
 const SLOW = `
-  edition optional-labs two-sided screens pages package production next results variations contracts written-code
-  playground figures equal-results runner course data own-tests cheats no-false-advice true-assertions sql
+  mutants edition optional-labs two-sided screens pages package production next results variations contracts
+  written-code playground figures equal-results runner course data own-tests cheats no-false-advice true-assertions sql
   cluster-changes class watch old-copies explain-failures scenes cluster kv lab docs elsewhere cluster-bench scripts
   language`
   .trim()
