@@ -27,12 +27,13 @@ export interface AlarmOptions {
 
 /**
  * One line for each run in which something has gone wrong. Give each part a test of its own: all parts together need
- * so much CPU time that the test would count as hanging.
+ * so much CPU time that the test would count as hanging. Throws if no run has reached the code of the part.
  */
 export async function alarmsOf(part: Part, all: PartFolders, options: AlarmOptions): Promise<readonly string[]> {
   const { methods, comparesHashes = false, isQuick = false } = options;
   const maxEvents = isQuick ? 200 : Infinity;
   const alarms: string[] = [];
+  let hasReachedPart = false;
   const folders = foldersUpTo(part.name, all, EDITION);
   const [checked, code] = [
     new CheckedSolution(folders, (compile) => newLoader(folders, EDITION, compile)),
@@ -43,11 +44,13 @@ export async function alarmsOf(part: Part, all: PartFolders, options: AlarmOptio
     // The first seed has the default settings.
     const hasOneSeed = isQuick || (test.settings === undefined && test.method !== 'simulation');
     for (const seed of hasOneSeed ? [1] : [1, 2]) {
-      const { clues, errors, traceHash } = await checked.run(test, { seed, maxEvents });
+      const { clues, errors, traceHash, used } = await checked.run(test, { seed, maxEvents });
+      hasReachedPart ||= used.includes(part.folder);
       const plain = comparesHashes ? await runScenario(test, { seed, code, keepEvents: false }) : { traceHash };
       const problem = clues[0]?.claim ?? errors[0] ?? (plain.traceHash === traceHash ? undefined : 'another hash');
       if (problem !== undefined) alarms.push(`${test.id}, seed ${seed}: ${String(problem as Error | string)}`);
     }
   }
+  if (!hasReachedPart) throw new Error(`No run with ${JSON.stringify(options)} has reached the code of ${part.name}.`);
   return alarms;
 }

@@ -1,14 +1,17 @@
 /**
  * Goal: contracts cover every stub of labs 1 to 6, and never fire for correct code. Method: run the scripted tests of
- * other correct solutions with them. `contracts.nightly.test.ts` adds the simulations, and `zoo --explanations`
- * measures how many bugs the contracts name.
+ * other correct solutions with them, or the simulations if a part has no scripted test. `contracts.nightly.test.ts`
+ * runs all simulations, and `zoo --explanations` measures how many bugs the contracts name.
  */
 import { readFileSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
 import { PARTS_WITH_CONTRACTS, contractsOf } from '#grader/catalogue/contracts';
+import { EDITION } from '#grader/catalogue/course';
+import { testsOf } from '#grader/catalogue/suites';
 import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { PROJECT_ROOT } from '#grader/root';
+import type { Part } from '#kit/parts';
 import { generateMutants } from '#tools/mutation-testing/generated/generate';
 import { readHarmless } from '#tools/mutation-testing/generated/harmless';
 
@@ -32,12 +35,17 @@ test('each function that students must write has a contract', () => {
   expect(missing).toEqual([]);
 });
 
+function methodsFor(part: Part) {
+  const hasScripted = testsOf(part, EDITION).some((test) => test.kind === 'simulated' && test.method === 'scripted');
+  return [hasScripted ? 'scripted' : 'simulation'] as const;
+}
+
 const SECOND_SOLUTION = foldersIn(temporarySecondSolution());
 
 test.each(PARTS_WITH_CONTRACTS.filter(({ folder }) => folder in SECOND_SOLUTION))(
   'no contract fires for the second solution in $name, or changes its runs',
   async (part) => {
-    expect(await alarmsOf(part, SECOND_SOLUTION, { methods: ['scripted'], comparesHashes: true })).toEqual([]);
+    expect(await alarmsOf(part, SECOND_SOLUTION, { methods: methodsFor(part), comparesHashes: true })).toEqual([]);
   },
 );
 
@@ -45,7 +53,7 @@ test.each(PARTS_WITH_CONTRACTS)(
   'no contract fires in $name for a solution with a variation of each part',
   async (part) => {
     const alarms = withVariations(variedSolutions(PARTS_WITH_CONTRACTS)[0]!, (folders) =>
-      alarmsOf(part, folders, { methods: ['scripted'] }),
+      alarmsOf(part, folders, { methods: methodsFor(part) }),
     );
     expect(await alarms).toEqual([]);
   },
@@ -57,7 +65,7 @@ const HARMLESS = PARTS_WITH_CONTRACTS.flatMap((part) => readHarmless([part]).map
 test.each(HARMLESS)('no contract fires for %s, which is listed as harmless', async (id, part) => {
   const { edits } = MUTANTS.find((mutant) => mutant.id === id)!;
   const alarms = withVariations([{ id, folder: part.folder, edits }], (folders) =>
-    alarmsOf(part, folders, { methods: ['scripted'], isQuick: true }),
+    alarmsOf(part, folders, { methods: methodsFor(part), isQuick: true }),
   );
   expect(await alarms).toEqual([]);
 });
