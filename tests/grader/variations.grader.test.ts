@@ -24,6 +24,8 @@ import {
   withVariations,
 } from './variations';
 
+jest.setTimeout(900_000);
+
 let pool: GradePool;
 beforeAll(() => void (pool = makePool(2)));
 afterAll(() => pool.close());

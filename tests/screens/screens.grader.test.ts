@@ -7,7 +7,9 @@
 import { falseClaimsIn } from '#harness/report/testing/check-picture';
 import { makeScreens, recordedNames, recordedScreen } from '#tools/screens/screens';
 
-jest.setTimeout(1_800_000);
+/** One hook makes all screens. Each needs a command, which takes several seconds. */
+const TIMEOUT_PER_SCREEN_MS = 30_000;
+jest.setTimeout(TIMEOUT_PER_SCREEN_MS * recordedNames().length);
 
 const screens = new Map<string, string>();
 /** The false claims of each report, by screen. */
