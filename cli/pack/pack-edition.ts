@@ -125,11 +125,7 @@ function checkoutFiles(): readonly string[] {
  *   object with the packages by name
  */
 export function listedFiles(output: string): readonly string[] {
-  // npm 10 runs `prepare` in spite of `--ignore-scripts`, and prints its name first.
-  const packages = JSON.parse(output.slice(output.search(/^[[{]/m))) as Record<
-    string,
-    { files: readonly { path: string }[] }
-  >;
+  const packages = JSON.parse(output) as Record<string, { files: readonly { path: string }[] }>;
   return Object.values(packages).flatMap(({ files }) => files.map(({ path }) => path));
 }
 
