@@ -1,4 +1,4 @@
 import { version } from '../package.json';
 
-/** The version of this TypeKV: `0.12.0`. */
+/** The version of this TypeKV: `0.13.0`. */
 export const VERSION: string = version;

@@ -41,7 +41,7 @@ interface PackageFile {
  * versions of TypeKV, and merges the differences into the project.
  *
  * @param name the name of the project
- * @param dependency where npm finds TypeKV: `file:.typekv/typekv-0.12.0.tgz`
+ * @param dependency where npm finds TypeKV: `file:.typekv/typekv-0.13.0.tgz`
  * @param guided whether the comments of the stubs have hints
  */
 export async function projectFiles(

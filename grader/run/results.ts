@@ -11,7 +11,7 @@ import type { Verdict } from '#harness/verdict/verdict';
 export interface GradeResults {
   /** The version of this format. */
   readonly schema: 1;
-  /** The version of the TypeKV that graded: `0.12.0`. */
+  /** The version of the TypeKV that graded: `0.13.0`. */
   readonly version: string;
   /** The points earned in total. */
   readonly earned: number;

@@ -68,7 +68,7 @@ test('the JSON has the shape of schema 1, all tests, and sums that agree', () =>
   };
   expect(json).toEqual({
     schema: 1,
-    version: '0.12.0',
+    version: '0.13.0',
     earned: NUMBER,
     possible: 100,
     wallSeconds: NUMBER,
