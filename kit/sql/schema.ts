@@ -39,6 +39,8 @@ export interface UndoJob extends Job {
   readonly indexes: readonly number[];
   /** The id under which the statement copies the table. */
   readonly copyId?: number;
+  /** The names that no statement may use until this job is done, as `database.table` in lower case. */
+  readonly names?: readonly string[];
 }
 
 export type SchemaJob = IndexJob | ColumnJob | TableJob | UndoJob;

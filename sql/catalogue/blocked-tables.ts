@@ -5,29 +5,37 @@ import { type Schema, withTable } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 import type { Interruption } from '#sql/executor/interruption';
 
-/** The part of `SchemaNode` that a waiting statement needs. */
-interface SchemaView {
-  readonly current: Schema;
-  readonly runtime: Pick<Runtime, 'sleep' | 'random'>;
+/** Something that a statement waits for, at most for `lock_wait_timeout`. */
+export interface Block {
+  /** Completes the message of the timeout. */
+  readonly reason: string;
+  /** @param current the newest schema that the node knows */
+  isOver(current: Schema): boolean;
 }
 
-/** How often a waiting statement looks at the schema that its node knows, in milliseconds. */
-const POLL_MS_MAX = 50;
-
 /** A write has met a table with `isBlocked`. The table will have another definition when the block ends. */
-export class TableBlocked extends SqlError {
+export class TableBlocked extends SqlError implements Block {
+  readonly reason: string;
   private readonly tableId: number;
 
   constructor({ id, name }: Table) {
     const { code, sqlState, message } = tableChanged(name);
     super(code, sqlState, message);
+    this.reason = `another statement is changing ${name} or a related table`;
     this.tableId = id;
   }
 
+  isOver({ tables }: Schema): boolean {
+    return !tables.some(({ id, isBlocked }) => id === this.tableId && isBlocked);
+  }
+
   /** Waits until the block has ended. The caller must have ended its transaction. */
-  async untilOver(node: SchemaView, interruption?: Interruption): Promise<void> {
-    const backoff = new Backoff(node.runtime, POLL_MS_MAX);
-    while (node.current.tables.some(({ id, isBlocked }) => id === this.tableId && isBlocked)) {
+  async untilOver(
+    node: { readonly current: Schema; readonly runtime: Pick<Runtime, 'sleep' | 'random'> },
+    interruption?: Interruption,
+  ): Promise<void> {
+    const backoff = new Backoff(node.runtime, 50);
+    while (!this.isOver(node.current)) {
       interruption?.throwIfAborted();
       await backoff.wait();
     }

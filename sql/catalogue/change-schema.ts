@@ -18,8 +18,9 @@ import {
   reasonForWait,
   untilLoaded,
 } from './leases';
+import { nameChanges, unblocksNames } from './name-changes';
 import { withFormat } from './row-format';
-import { SCHEMA_KEY, encodeSchema, findTable, isSameValue } from './schema';
+import { SCHEMA_KEY, encodeSchema, isSameValue } from './schema';
 import { type SchemaNode, readSchema } from './schema-node';
 
 export interface ChangeOptions {
@@ -67,7 +68,7 @@ export function untilNoneBehind(node: SchemaNode, tables: readonly Table[], inte
 }
 
 /** Calls `isDone` until it returns `true`. @throws SqlError ER_LOCK_WAIT_TIMEOUT after the time `changeMs` */
-export async function repeatUntil(
+async function repeatUntil(
   node: SchemaNode,
   isDone: () => Promise<boolean>,
   interruption?: Interruption,
@@ -108,9 +109,9 @@ async function attempt(
   const leases = await readLeases(transaction);
   const now = { nowMs: startTimeMs(transaction), commitMs: node.times.commitMs };
   checkServerLevels(leases, now.nowMs);
-  // For a node that is behind, the name of a new table may still mean a table that an earlier version has removed.
-  const givesName = edited.tables.some(({ id, database, name }) => findTable(old, database, name)?.id !== id);
-  const isNameUnsafe = givesName && isAnyBehind(leases, old.version, now.nowMs);
+  // For a node that is behind, a name may still mean a table or view from which an earlier version has taken it.
+  const opensName = nameChanges(old, edited).given.length > 0 || unblocksNames(old, edited);
+  const isNameUnsafe = opensName && isAnyBehind(leases, old.version, now.nowMs);
   const mayNotFinish = isFirst && hasOverdue(leases, now.nowMs);
   if (isNameUnsafe || mayNotFinish || changed.some((table) => nodesBehind(table, leases, now).length > 0)) {
     transaction.rollback();

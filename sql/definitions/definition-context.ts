@@ -1,5 +1,6 @@
 import type { Schema } from '#kit/sql/schema';
 import type { AutoIdAllocator } from '#sql/catalogue/auto-id-allocator';
+import type { Block } from '#sql/catalogue/blocked-tables';
 import type { ChangeOptions } from '#sql/catalogue/change-schema';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { SchemaUpkeep } from '#sql/catalogue/schema-upkeep';
@@ -22,6 +23,8 @@ export interface DefinitionContext {
   readonly commit: NonNullable<ChangeOptions['commit']>;
   /** Throws if the table locks of this schema do not allow the statement. */
   readonly checkLocks: (schema: Schema) => void;
+  /** @throws SqlError ER_LOCK_WAIT_TIMEOUT after `lock_wait_timeout` */
+  readonly untilUnblocked: (block: Block) => Promise<void>;
   readonly settings: SessionSettings;
   readonly planner: (schema: Schema) => Planner;
 }

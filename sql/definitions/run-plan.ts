@@ -15,15 +15,16 @@ import {
   replaceJob,
   withTable,
 } from '#kit/sql/schema';
-import type { Column, Index, Table } from '#kit/sql/table';
+import type { Column, Index } from '#kit/sql/table';
 import { stateAfter } from '#labs/lab6b/index-states';
-import { withBlock } from '#sql/catalogue/blocked-tables';
-import { changeSchema, repeatUntil, untilNoneBehind } from '#sql/catalogue/change-schema';
+import { type Block, withBlock } from '#sql/catalogue/blocked-tables';
+import { changeSchema, untilNoneBehind } from '#sql/catalogue/change-schema';
 import { untilLoaded } from '#sql/catalogue/leases';
-import { findTable, withJobs } from '#sql/catalogue/schema';
+import { nameChanges } from '#sql/catalogue/name-changes';
+import { withJobs } from '#sql/catalogue/schema';
+import { lockNameOf } from '#sql/catalogue/tracked-transaction';
 
 import type { DefinitionContext } from './definition-context';
-import { isTaken } from './names';
 
 /** What a statement does. */
 export interface Plan {
@@ -62,14 +63,21 @@ export function skipOrThrow(error: SqlError, isSkipped: boolean): Plan {
   return { publish: (schema) => schema, notes: [error] };
 }
 
-class TablesBusy extends Error {}
+class TablesBusy extends Error implements Block {
+  readonly reason = 'another statement is changing the table';
+
+  constructor(readonly isOver: Block['isOver']) {
+    super();
+  }
+}
 
 /**
  * Makes the statement wait, and then plan again, if one of the tables has an unfinished change.
  * @param kinds the kinds of jobs to wait for; by default all
  */
 export function requireIdle(schema: Schema, ids: readonly number[], kinds?: readonly SchemaJob['kind'][]): void {
-  if (hasUnfinishedChange(schema, ids, kinds)) throw new TablesBusy();
+  const isIdle = (newest: Schema): boolean => !hasUnfinishedChange(newest, ids, kinds);
+  if (!isIdle(schema)) throw new TablesBusy(isIdle);
 }
 
 export function hasUnfinishedChange(
@@ -93,8 +101,6 @@ class PlanRun {
   private undo: UndoJob | undefined;
   /** The jobs that the published version has added. */
   private remaining: readonly SchemaJob[] = [];
-  /** The tables to which the published version has given another name. */
-  private renamed: readonly Table[] = [];
   /** Whether the first version of the preparation is committed. Only then does the statement own `copyId`. */
   private hasBegun = false;
   private isPublished = false;
@@ -104,9 +110,9 @@ class PlanRun {
   constructor(private readonly context: DefinitionContext) {}
 
   async run(planFor: (schema: Schema) => Plan): Promise<number> {
-    const { node, interruption, settings } = this.context;
+    const { node, settings } = this.context;
     try {
-      await repeatUntil(node, () => this.begin(planFor), interruption);
+      await this.begin(planFor);
       if (this.undo !== undefined) {
         this.hasBegun = true;
         await this.prepare(this.plan.preparation!);
@@ -119,8 +125,6 @@ class PlanRun {
         await node.refresh();
         await untilLoaded(node, this.plannedVersion);
       }
-      // A client that rotates a table copies it next. So transactions that write it under its old name must have ended.
-      if (this.renamed.length > 0) await untilNoneBehind(node, this.renamed, interruption);
     } catch (error) {
       if (this.isPublished && isSqlError(error, 'ER_LOCK_WAIT_TIMEOUT'))
         throw sqlError('ER_UNKNOWN_ERROR', `The schema has changed, but not all servers use it yet: ${error.message}`);
@@ -135,8 +139,8 @@ class PlanRun {
     return this.plan.affectedRows?.() ?? 0;
   }
 
-  /** Publishes the statement, or begins its preparation. @returns `false` if it must wait for another statement */
-  private async begin(planFor: (schema: Schema) => Plan): Promise<boolean> {
+  /** Publishes the statement, or begins its preparation. It waits for other statements that change its tables. */
+  private async begin(planFor: (schema: Schema) => Plan): Promise<void> {
     const edit = (schema: Schema): Schema => {
       this.setUndo(undefined);
       this.context.checkLocks(schema);
@@ -145,12 +149,14 @@ class PlanRun {
       const { preparation } = this.plan;
       return preparation === undefined ? this.published(schema) : this.begun(schema, preparation);
     };
-    try {
-      await this.change(edit, () => this.undo === undefined, true);
-      return true;
-    } catch (error) {
-      if (error instanceof TablesBusy) return false;
-      throw error;
+    for (;;) {
+      try {
+        return await this.change(edit, () => this.undo === undefined, true);
+      } catch (error) {
+        if (!(error instanceof TablesBusy)) throw error;
+        await this.context.node.refresh();
+        await this.context.untilUnblocked(error);
+      }
     }
   }
 
@@ -234,33 +240,31 @@ class PlanRun {
   }
 
   private published(schema: Schema): Schema {
-    const published = this.withSuccessorsBlocked(schema, this.plan.publish(schema));
-    this.remaining = published.jobs.filter((job) => !schema.jobs.includes(job));
-    this.renamed = published.tables.filter(
-      ({ id, database, name }) =>
-        findTable(schema, database, name)?.id !== id && schema.tables.some((old) => old.id === id),
-    );
+    const published = this.withNamesBlocked(schema, this.plan.publish(schema));
+    // The job that ends a block runs first, because others can take long.
+    this.remaining = published.jobs
+      .filter((job) => !schema.jobs.includes(job))
+      .toSorted((left, right) => Number(right.kind === 'undo') - Number(left.kind === 'undo'));
     return published;
   }
 
   /**
-   * Blocks the writes of each table that takes over the name of another one, until all nodes know that. A node with
-   * the previous schema still reads the other table, and would see only half of a transaction that writes the new one.
+   * If the statement renames or replaces something, this blocks the names (see `name-changes.ts`). It also blocks their
+   * tables, so that the block outlasts the transactions that write them under their old names.
    */
-  private withSuccessorsBlocked(before: Schema, after: Schema): Schema {
-    const successors = after.tables
-      .filter(
-        ({ id, database, name }) => isTaken(before, database, name) && findTable(before, database, name)?.id !== id,
-      )
-      .map(({ id }) => id);
-    return successors.length === 0 ? after : withJobs(withBlock(after, successors, true), this.unblocking(successors));
+  private withNamesBlocked(before: Schema, after: Schema): Schema {
+    const { taken, given } = nameChanges(before, after);
+    if (taken.length === 0 || given.length === 0) return after;
+    const names = new Set([...taken, ...given]);
+    const tables = after.tables.filter((table) => names.has(lockNameOf(table))).map(({ id }) => id);
+    return withJobs(withBlock(after, tables, true), { ...this.unblocking(tables), names: [...names] });
   }
 
-  /** A job that only ends the block of these tables. */
+  /** A job that only ends the block of these tables. Without tables, its `tableId` is 0, which no table has. */
   private unblocking(tables: readonly number[]): UndoJob {
     const { node, upkeep } = this.context;
     const statement = `${node.id}/${upkeep.nextStatement()}`;
-    return { kind: 'undo', owner: node.id, tableId: tables[0]!, statement, tables, columns: [], indexes: [] };
+    return { kind: 'undo', owner: node.id, tableId: tables[0] ?? 0, statement, tables, columns: [], indexes: [] };
   }
 
   private async rollBack(): Promise<void> {

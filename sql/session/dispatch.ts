@@ -1,6 +1,7 @@
 /** What each kind of statement does. */
 import { sqlError } from '#kit/sql/errors';
 import type { Row } from '#kit/sql/value';
+import { checkUnblocked } from '#sql/catalogue/name-changes';
 import { isSameName } from '#sql/catalogue/schema';
 import type { Execution, PlanNode } from '#sql/executor/plan-node';
 import { Limit } from '#sql/executor/simple-steps';
@@ -65,8 +66,15 @@ async function show(
   run: StatementRun,
   node: SessionNode & { kind: 'show' },
 ): Promise<QueryResult> {
-  await state.shared.node.refresh();
-  return run.queryWithoutTables((planner) => withFinalTypes(() => planShow(planner, node, state.serverInfo)));
+  const { shared, serverInfo } = state;
+  await shared.node.refresh();
+  const plan = (planner: Planner): PlannedQuery => {
+    const { current } = shared.node;
+    if (node.table !== undefined)
+      checkUnblocked({ database: run.databaseOf(node.table), name: node.table.name }, current, current);
+    return withFinalTypes(() => planShow(planner, node, serverInfo));
+  };
+  return run.whenUnlocked(() => run.queryWithoutTables(plan));
 }
 
 async function control(

@@ -41,6 +41,7 @@ export async function runDefinition(state: SessionState, run: StatementRun, node
     interruption: run.interruption,
     commit: (change) => state.lockLease.commit(new TrackedTransaction(change, shared.node.current)),
     checkLocks,
+    untilUnblocked: (block) => tableLocks.untilUnblocked(block),
     settings: state,
     planner: (schema: Schema) => run.planner(schema),
   };

@@ -14,6 +14,7 @@ import type { CommitOutcome } from '#cluster/client/transactions/commit-outcome'
 import { sqlError } from '#kit/sql/errors';
 import type { Schema, TableLock } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
+import type { Block } from '#sql/catalogue/blocked-tables';
 import { type ChangeOptions, changeSchema } from '#sql/catalogue/change-schema';
 import { startTimeMs, readLeases, readLiveLeases } from '#sql/catalogue/leases';
 import { type TrackedTransaction, isSameLock, lockNameOf } from '#sql/catalogue/tracked-transaction';
@@ -43,6 +44,8 @@ class ServerReturned extends Error {}
 
 /** The longest pause between two looks at a lock, in milliseconds. */
 const POLL_MS_MAX = 200;
+/** A look at a block needs no request, so it can be more frequent. */
+const BLOCK_POLL_MS_MAX = 50;
 
 /** Adds the locks to the next version of the schema, and records each `WRITE` lock as the last one of its table. */
 function withLocks(schema: Schema, added: readonly TableLock[]): Schema {
@@ -244,14 +247,16 @@ export class TableLocks {
     });
   }
 
-  private async until(reason: string, isOver: () => Promise<boolean>): Promise<void> {
+  /** Waits for a schema change. @throws SqlError ER_LOCK_WAIT_TIMEOUT after `lock_wait_timeout` */
+  untilUnblocked(block: Block): Promise<void> {
+    return this.until(block.reason, async () => block.isOver(this.shared.node.current), BLOCK_POLL_MS_MAX);
+  }
+
+  private async until(reason: string, isOver: () => Promise<boolean>, pollMsMax = POLL_MS_MAX): Promise<void> {
     const { runtime } = this.shared.node;
     const { interruption, timeoutMs } = this.limits();
     const deadline = runtime.now() + timeoutMs;
-    const backoff = new Backoff(
-      { random: (n) => runtime.random(n), sleep: (ms) => interruption.sleep(ms) },
-      POLL_MS_MAX,
-    );
+    const backoff = new Backoff({ random: (n) => runtime.random(n), sleep: (ms) => interruption.sleep(ms) }, pollMsMax);
     while (!(await interruption.wait(isOver()))) {
       if (runtime.now() >= deadline)
         throw sqlError('ER_LOCK_WAIT_TIMEOUT', `Lock wait timeout exceeded; try restarting transaction (${reason})`);
