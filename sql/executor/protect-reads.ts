@@ -19,9 +19,13 @@ export class ProtectReads implements PlanNode {
 
   async *rows(execution: Execution): AsyncGenerator<readonly Row[]> {
     // The cache must be behind the protection, because an unprotected subquery may have filled it.
-    const cached = withLookupCache(execution);
-    yield* this.input.rows({ ...cached, transaction: protecting(cached.transaction) });
+    yield* this.input.rows(withProtectedReads(withLookupCache(execution)));
   }
+}
+
+/** The context in which all reads are protected. Its cache of lookups, if it has one, must still be empty. */
+export function withProtectedReads(execution: Execution): Execution {
+  return { ...execution, transaction: protecting(execution.transaction) };
 }
 
 /** Protects only as much of a range as a request has read, so a query with a limit leaves the rest to others. */

@@ -1,11 +1,12 @@
 /**
  * Goal: two writing statements that match a common row have the result of one of their serial orders, even if one of
- * them leaves that row as it is.
+ * them leaves that row as it is. So do any two that have a query, a subquery or a join.
  * Method: two servers in virtual time run a random pair, in every order of their steps. A loser repeats its
  * transaction. The rows and the counts of affected rows are compared with those of the two serial orders.
  */
 import * as fc from 'fast-check';
 
+import { FIRST_ROWS, TABLES, readingWrite } from './testing/reading-writes';
 import { twoServers } from './testing/two-servers';
 
 /** Each statement matches the row 1. There are only two values, so many statements change nothing in it. */
@@ -47,15 +48,17 @@ async function setUp(level = 'REPEATABLE READ', hasForeignKeys = false) {
   const sessions = [first.connect(), second.connect()] as const;
   for (const { run } of sessions) await run(`SET SESSION TRANSACTION ISOLATION LEVEL ${level}`);
   const [{ run }] = sessions;
-  await run('DROP TABLE t', 'CREATE TABLE t (id INT PRIMARY KEY, code INT UNIQUE, v INT)');
+  await run('DROP TABLE t, u', ...TABLES);
   if (hasForeignKeys)
     await run(
-      'INSERT INTO u VALUES (0, 0)',
-      'ALTER TABLE t ADD FOREIGN KEY (v) REFERENCES u (id)',
+      'CREATE TABLE parent (id INT PRIMARY KEY)',
+      'INSERT INTO parent VALUES (0), (1)',
+      'ALTER TABLE t ADD FOREIGN KEY (v) REFERENCES parent (id)',
       'CREATE TABLE child (code INT, FOREIGN KEY (code) REFERENCES t (code))',
     );
-  const reset = () => run('DELETE FROM t', 'INSERT INTO t VALUES (1, 10, 0), (2, 20, 1)');
-  const resultWith = async (counts: unknown[]) => `${counts.join(' and ')}: ${await run('SELECT * FROM t')}`;
+  const reset = () => run(...FIRST_ROWS);
+  const resultWith = async (counts: unknown[]) =>
+    `${counts.join(' and ')}: ${await run('SELECT * FROM t')}; ${await run('SELECT * FROM u ORDER BY id')}`;
 
   async function inOrder(pair: string[], order: number[]): Promise<string> {
     await reset();
@@ -82,7 +85,7 @@ async function setUp(level = 'REPEATABLE READ', hasForeignKeys = false) {
     await pass(500);
     return resultWith(started.map(({ outcome }) => outcome));
   }
-  return { sessions, inOrder, atOnce };
+  return { sessions, reset, inOrder, atOnce };
 }
 
 test.each(['REPEATABLE READ', 'READ COMMITTED'])('%s: each order of the steps has a serial result', async (level) => {
@@ -97,7 +100,76 @@ test.each(['REPEATABLE READ', 'READ COMMITTED'])('%s: each order of the steps ha
   await fc.assert(fc.property(pairs, property), { seed: level.length, numRuns: 40, examples });
 });
 
-/** The row `u.id = 7` does not exist. */
+/** In each pair, both statements miss the row that the other one writes. */
+const skewedPairs: [string[]][] = [
+  [[3, 4].map((id) => `INSERT INTO u SELECT ${id}, 2 FROM DUAL WHERE NOT EXISTS (SELECT 1 FROM u WHERE v = 2)`)],
+  [[3, 4].map((id) => `INSERT INTO u SELECT ${id}, MAX(v) + 1 FROM u`)],
+  [[1, 2].map((id) => `DELETE FROM t WHERE id = ${id} AND (SELECT COUNT(*) FROM w) > 1`)],
+];
+
+test('two statements with queries or joins take effect in the order of their commits', async () => {
+  const { inOrder, atOnce } = await setUp();
+  const property = async (pair: string[]) => {
+    const serial = [await inOrder(pair, [0, 0, 0, 1, 1, 1]), await inOrder(pair, [1, 1, 1, 0, 0, 0])];
+    // If the statement that commits last writes nothing, it may take effect at its snapshot.
+    const allowed = serial[1]!.includes(' and 0:') ? serial : [serial[0]];
+    expect(allowed).toContain(await inOrder(pair, [0, 0, 1, 1, 0, 1]));
+    expect(allowed).toContain(await inOrder(pair, [1, 0, 0, 0, 1, 1]));
+    expect(serial).toContain(await atOnce(pair, [10, 10]));
+  };
+  const readingPairs = fc.array(readingWrite, { minLength: 2, maxLength: 2 });
+  await fc.assert(fc.property(readingPairs, property), { seed: 1, numRuns: 100, examples: skewedPairs });
+});
+
+const FROM_U = '(SELECT MAX(v) FROM u)';
+
+/** The second column says whether MariaDB 10.11 lets a write of `u` wait for the statement at READ COMMITTED. */
+const READERS_OF_U: [string, boolean][] = [
+  ['INSERT INTO t SELECT 3, 30, MAX(v) FROM u', false],
+  ['REPLACE INTO t SELECT id, id, v FROM u', false],
+  [`INSERT INTO t VALUES (3, 30, 0), (4, 40, ${FROM_U})`, true],
+  [`INSERT INTO t VALUES (1, 10, 0) ON DUPLICATE KEY UPDATE v = ${FROM_U}`, true],
+  [`UPDATE t SET v = ${FROM_U}`, false],
+  [`UPDATE t SET v = 5 WHERE v = ${FROM_U}`, false],
+  ['UPDATE t JOIN u USING (id) SET t.v = u.v', true],
+  [`DELETE FROM t WHERE v = ${FROM_U}`, true],
+  ['DELETE t FROM t JOIN u USING (id)', true],
+];
+
+test.each(['REPEATABLE READ', 'READ COMMITTED'])('%s protects the reads that InnoDB locks', async (level) => {
+  const { sessions, reset } = await setUp(level);
+  const [one, two] = sessions;
+  for (const [sql, isAlwaysLocked] of READERS_OF_U) {
+    await reset();
+    await one.run('BEGIN', sql);
+    await two.run('UPDATE u SET v = 7 WHERE id = 1');
+    const outcome = await one.run('COMMIT').catch(({ code }: { code: number }) => code);
+    expect([sql, outcome]).toEqual([sql, isAlwaysLocked || level === 'REPEATABLE READ' ? 1213 : '0']);
+  }
+});
+
+test('a statement does not commit if a table that it has read was replaced', async () => {
+  const { sessions, reset } = await setUp();
+  const [one, two] = sessions;
+  for (const [sql] of READERS_OF_U) {
+    await reset();
+    await one.run('BEGIN', sql);
+    await two.run('TRUNCATE u');
+    await expect(one.run('COMMIT')).rejects.toMatchObject({ code: 1412 });
+  }
+});
+
+test('a plain query keeps its snapshot and protects nothing, also after a statement that does', async () => {
+  const { sessions, reset } = await setUp();
+  const [one, two] = sessions;
+  await reset();
+  await one.run('BEGIN', 'INSERT INTO t SELECT 3, 30, v FROM u WHERE id = 1');
+  await two.run('UPDATE u SET v = 7 WHERE id = 2');
+  expect(await one.run('SELECT (SELECT v FROM u WHERE id = 2)')).toBe('0');
+  expect(await one.run('COMMIT', 'SELECT v FROM t WHERE id = 3')).toBe('1');
+});
+
+/** The row `parent.id = 7` does not exist. */
 const WITHOUT_PARENT = 'INSERT INTO t VALUES (1, 10, 7), (2, 20, 7) ON DUPLICATE KEY UPDATE v =';
 
 test.each([

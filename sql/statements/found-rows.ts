@@ -61,16 +61,19 @@ function valueAt(slot: number): Expression {
 
 /**
  * Reads all rows before the first one is written. Otherwise the scan could find rows that the statement itself has
- * changed.
+ * changed. A statement with a join or a subquery protects all that it reads, so call this after compiling its
+ * assignments. Any other statement conflicts only on the rows that it matches, which it locks or writes.
  * @throws SqlError ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE if `sql_safe_updates` forbids the statement
  */
-export function findRows({ execution, settings }: StatementContext, { node, limit }: RowsToChange): Promise<Row[]> {
+export function findRows(context: StatementContext, { built, node, limit }: RowsToChange): Promise<Row[]> {
+  const { planner, settings } = context;
   if (settings.hasSafeUpdates && limit === Infinity && readsWholeTable(node))
     throw sqlError(
       'ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE',
       'You are using safe update mode and you tried to update a table without a WHERE that uses a KEY column',
     );
-  return collectRows(node, execution);
+  const readsOtherRows = built.sources.length > 1 || planner.hasSubqueries;
+  return collectRows(node, readsOtherRows ? context.protectReads() : context.execution);
 }
 
 function readsWholeTable({ line, stages = [], inputs }: PlanNode): boolean {

@@ -18,7 +18,7 @@ function wrongCount(rowNumber: number): SqlError {
 
 /** @param width the number of the statement's columns */
 export async function listedRows(
-  { planner, execution: { interruption } }: StatementContext,
+  { planner, protectReads, execution: { interruption } }: StatementContext,
   node: InsertNode,
   width: number,
   values: RowValues,
@@ -34,10 +34,14 @@ export async function listedRows(
     const given: ProvidedValue[] = [];
     for (const value of row) {
       const expression = value.kind === 'default' && value.column === undefined ? undefined : compile(value, context);
-      if (expression === undefined) given.push(undefined);
-      else if (expression.subqueries.length === 0)
+      if (expression === undefined) {
+        given.push(undefined);
+      } else if (expression.subqueries.length === 0) {
         given.push({ value: expression.evaluate([]), type: expression.type });
-      else given.push({ value: await evaluateWithQueries(expression, []), type: expression.type });
+      } else {
+        protectReads();
+        given.push({ value: await evaluateWithQueries(expression, []), type: expression.type });
+      }
     }
     rows.push(given);
   }
@@ -46,7 +50,7 @@ export async function listedRows(
 
 /** @param sourceColumns the columns of the query's tables whose values follow those of the statement's columns */
 export async function queriedRows(
-  { execution }: StatementContext,
+  { protectReads }: StatementContext,
   query: PlannedQuery,
   width: number,
   sourceColumns: readonly SourceColumn[] = [],
@@ -54,6 +58,7 @@ export async function queriedRows(
   if (query.columns.length !== width) throw wrongCount(1);
   const plan = sourceColumns.length === 0 ? query.node : query.from!.withColumns(sourceColumns);
   const columns = [...query.columns, ...sourceColumns.map(({ column }) => column)];
+  const execution = protectReads();
   const rows: ProvidedValue[][] = [];
   for (const row of await collectRows(plan, execution)) {
     if (execution.interruption.isDue) await execution.interruption.pause();

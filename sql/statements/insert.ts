@@ -89,6 +89,7 @@ class Inserter {
     const { context, node, table, columns, values } = this;
     const query = node.query && context.planner.plan(node.query);
     if (node.onDuplicate.length > 0) this.upsert = new Upsert(context, node, table, values, query?.from);
+    if (context.planner.hasSubqueries) context.protectReads();
     const rows = await (query === undefined
       ? listedRows(context, node, columns.length, values)
       : queriedRows(context, query, columns.length, this.upsert?.sourceColumns));

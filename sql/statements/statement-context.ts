@@ -3,7 +3,7 @@ import type { TrackedTransaction } from '#sql/catalogue/tracked-transaction';
 import type { AutoIdAllocator } from '#sql/catalogue/auto-id-allocator';
 import type { SchemaNode } from '#sql/catalogue/schema-node';
 import type { Execution } from '#sql/executor/plan-node';
-import type { Planner } from '#sql/planner/planner';
+import type { QueryPlanner } from '#sql/planner/query-planner';
 import type { SessionSettings } from '#sql/session/settings';
 
 /** Consecutive ids that a statement has allocated. */
@@ -17,8 +17,14 @@ export interface AllocatedIds {
 export interface StatementContext {
   readonly node: SchemaNode;
   readonly tracked: TrackedTransaction;
-  readonly planner: Planner;
+  readonly planner: QueryPlanner;
   readonly execution: Execution;
+  /**
+   * Protects the reads of the statement's queries as `FOR UPDATE` does, but locks no rows. Call it after planning a
+   * query, and before running it.
+   * @returns the context for the query. Subqueries use it by themselves
+   */
+  readonly protectReads: () => Execution;
   readonly ids: AutoIdAllocator;
   readonly settings: SessionSettings;
   /** Shared by all attempts of the statement, so that a retry gives its rows the same ids. */
