@@ -54,7 +54,7 @@ const NO_TIME: SubmissionTimes = { wallSeconds: 0, cpuSeconds: 0 };
  * same folder is skipped if its files, the options and TypeKV are unchanged.
  */
 export async function gradeClass(
-  { submissions, account, readAt, fetchTimes }: FoundClass,
+  { submissions, account, readAt }: FoundClass,
   settings: GradeClassOptions,
 ): Promise<ClassResults> {
   const begun = process.hrtime.bigint();
@@ -75,9 +75,7 @@ export async function gradeClass(
     submissions: finished.map(({ result }) => withTypeErrors(result, typeErrors)),
     account,
   };
-  const times = Object.fromEntries(
-    finished.map(({ result: { key }, times: own }) => [key, { ...own, readAt, fetchedAt: fetchTimes?.get(key) }]),
-  );
+  const times = Object.fromEntries(finished.map(({ result: { key }, times: own }) => [key, { ...own, readAt }]));
   settings.folder.stageTimes({ schema: 1, wallSeconds: secondsSince(begun), submissions: times });
   return results;
 }

@@ -24,7 +24,7 @@ export function isExcused({ personal, people = [] }: SubmissionOrigin): boolean 
 /** Whether somebody's grade depends on the hand-in. If not, its problems need no action. */
 export function needsScore(row: SubmissionOrigin): boolean {
   const isDecided = row.personal?.every(({ state, points }) => (state ?? points?.score) !== undefined) === true;
-  return row.byHand?.score === undefined && !isExcused(row) && !isDecided;
+  return row.byHand?.score === undefined && !isExcused(row) && !isDecided && row.people?.length !== 0;
 }
 
 /** The grade of one person for a row with this score; `undefined` if they get none. */

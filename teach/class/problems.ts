@@ -1,6 +1,6 @@
 /** What the instructor must look at. The terminal, the overview and the exit code all follow this one list. */
 import { EXIT, type ExitCode } from '#cli/exit-codes';
-import { whyWithheld } from '#teach/course/confirmations';
+import { timeOfList, whyWithheld } from '#teach/course/confirmations';
 import { aboutOtherHandIn } from '#teach/course/reasons-to-check';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
@@ -20,10 +20,14 @@ export interface Problem {
 }
 
 export const TO_CHECK = 'Not imported: confirm or replace these scores';
+export const CONFLICTS = 'No hand-in, but the platform disagrees: settle these';
+export const TO_CONFIRM = 'Missing: they score 0 when you confirm this list';
 
 /** Problems of one kind. */
 export interface ProblemGroup {
   readonly title: string;
+  /** What applies to all of its problems. */
+  readonly advice?: string;
   readonly exitCode: ExitCode;
   readonly problems: readonly Problem[];
 }
@@ -45,7 +49,10 @@ export function problemGroups(
   const inState = (state: SubmissionState, some = rows): Problem[] =>
     findProblems(some, (row) => reasonForState(row, state));
   const unmatched = findProblems(others, reasonOfRoster);
-  const doubtful = findProblems(rows, (row) => reasonToConfirm(row, rows));
+  const handedIn = rows.filter(({ state }) => state !== 'missing');
+  const doubtful = findProblems(handedIn, (row) => reasonToConfirm(row, rows));
+  const conflicts = findProblems(rows, ({ state, toCheck }) => (state === 'missing' ? toCheck : undefined));
+  const otherMissing = rows.filter(({ toCheck, missingAt }) => (toCheck ?? missingAt) === undefined);
   const unclaimed = account
     .filter(({ use }) => use === 'ambiguous')
     .map(({ path, reason }) => ({ subject: path, reason }));
@@ -61,8 +68,26 @@ export function problemGroups(
     { title: 'Files without a student: find out whose they are', exitCode: EXIT.failed, problems: unclaimed },
     { title: 'The course file: correct or complete it', exitCode: EXIT.failed, problems: ofCourse },
     { title: TO_CHECK, exitCode: EXIT.failed, problems: doubtful },
-    { title: 'Nothing handed in', exitCode: EXIT.pass, problems: inState('missing') },
+    { title: CONFLICTS, exitCode: EXIT.failed, problems: conflicts },
+    { title: 'Nothing handed in', exitCode: EXIT.pass, problems: inState('missing', otherMissing) },
+    ...listToConfirm(rows),
   ].filter(({ problems }) => problems.length > 0);
+}
+
+function listToConfirm(rows: readonly ProblemRow[]): ProblemGroup[] {
+  const listed = rows.flatMap(({ missingAt, ...row }) => (missingAt === undefined ? [] : { ...row, missingAt }));
+  if (listed.length === 0) return [];
+  const problems = findProblems(listed, () => '');
+  return [{ title: TO_CONFIRM, advice: aboutDownload(timeOfList(listed)), exitCode: EXIT.pass, problems }];
+}
+
+export function aboutDownload(time: string): string {
+  return `The download must be complete, and must have been made after ${time}.`;
+}
+
+/** The title of its group says all about a student who has handed in nothing, unless the platform disagrees. */
+export function showsReason({ row }: Problem): boolean {
+  return row?.state !== 'missing' || row.toCheck !== undefined;
 }
 
 /** Makes a problem of each row for which `readReason` returns a reason. */

@@ -6,10 +6,17 @@ import { isBelow } from '#server/system/paths';
 import { type CountingWork, type RowSettings, countingWork, countingWorks } from '#teach/course/counting-work';
 import { type Assignment, type Confirmation, columnOf } from '#teach/course/course';
 import { knownGroup } from '#teach/course/group-members';
-import { type KnownRow, matchConfirmations, matchSettings, undatedProblems } from '#teach/course/match-settings';
+import {
+  type KnownRow,
+  matchConfirmations,
+  matchMissing,
+  matchSettings,
+  undatedProblems,
+} from '#teach/course/match-settings';
 import { checkedMaximum, timingOf } from '#teach/course/work-score';
 import { identitiesOf, missingRow, withRoster } from '#teach/gradebook/class-gradebook';
 import { Gradebook } from '#teach/gradebook/gradebook';
+import { statusOfWork } from '#teach/gradebook/platform-status';
 import type { Roster } from '#teach/gradebook/roster';
 import type { HandIn, HandInOptions } from '#teach/hand-in/hand-in';
 import { neededFolders } from '#teach/hand-in/part-files';
@@ -18,7 +25,6 @@ import { internalReason } from '#teach/hand-in/unreadable';
 import { rosterEntry } from '#teach/term/roster-entry';
 
 import { readCommits, standIn } from './best-attempt';
-import { fetchTimeOf } from './downloads/fetch-time';
 import { readDownloads } from './downloads/read-downloads';
 import type { Attempt, Student } from './downloads/student';
 import { studentKeys } from './downloads/student-keys';
@@ -90,14 +96,18 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
         };
         const submission =
           kept?.[i] ?? (await submissionOf(student, keys[i]!, { ...options, opened }, course?.settings[i]));
-        submissions[i] = { ...submission, rosterProblem: student.rosterProblem, namesake: student.namesake };
+        const { rosterProblem, namesake, isDraft } = student;
+        submissions[i] = { ...submission, rosterProblem, namesake, isDraft };
       }
     };
     await Promise.all(Array.from({ length: READERS }, readRemaining));
     // Only the files show whether a name must replace a row. If so, the class has one more row, and is matched again.
     if (regrade?.plan.separateNamesakes(submissions) === true)
       return await regrade.plan.explaining(readClass(paths, options));
-    submissions.push(...missing.map((person, i) => missingRow(person, keys[students.length + i]!)));
+    for (const [i, person] of missing.entries()) {
+      const onPlatform = { ...gradebook.existingGrade(person), status: statusOfWork(roster!, person) };
+      submissions.push(missingRow(person, keys[students.length + i]!, onPlatform));
+    }
     const known = submissions.map((submission, i) => {
       const { people, problem, contestedBy } = gradebook.match?.students[i] ?? {
         people: [missing[i - students.length]!],
@@ -112,13 +122,12 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
       const { byHand, personal } = course?.settings[i] ?? {};
       const members = groups[i]?.members.map(([first]) => first!) ?? [submission];
       const grades = personal && personalGrades(members, personal);
-      return { ...submission, people: entries, contestedBy, byHand, personal: grades };
+      return { ...submission, people: gradebook.isTest(i) ? [] : entries, contestedBy, byHand, personal: grades };
     });
     const courseProblems = course && [...course.problems, ...confirmed.problems, ...undatedProblems(known)];
     return {
       submissions: known,
       readAt,
-      fetchTimes: new Map(download.students.map((_, i) => [keys[i]!, fetchTimeOf(all[i]!, readAt)])),
       settings: course && new Map(keys.map((key, i) => [key, course.settings[i]!])),
       hasUnusedEntries: course && course.problems.length > 0,
       repositories: regrade?.repositories,
@@ -126,6 +135,7 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
       courseProblems,
       gradebook,
       confirmed: confirmed.scores,
+      confirmedMissing: options.assignment && matchMissing(options.assignment, rows),
     };
   } finally {
     download.discard();

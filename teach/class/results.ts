@@ -108,7 +108,7 @@ export interface SubmissionOrigin extends Identity {
   readonly namesake?: string;
   /** The `source` of an ambiguous submission that may belong to the same person of the roster. */
   readonly contestedBy?: string;
-  /** The people of the roster who get the grade. Empty if the roster assigns another hand-in to the author. */
+  /** The people of the roster who get the grade. Empty for a test student, or if the author has another hand-in. */
   readonly people?: readonly RosterEntry[];
   /** What decided the attempt and the commit. Only with a course file. */
   readonly choice?: WorkChoice;
@@ -118,7 +118,9 @@ export interface SubmissionOrigin extends Identity {
   readonly personal?: readonly PersonalGrade[];
   /** Present if the graded parts have only untouched stubs. */
   readonly isUntouched?: true;
-  /** For a row that is `missing`: what the roster says about work that may still come. */
+  /** Present if Moodle's worksheet shows the hand-in as a draft that was not submitted. */
+  readonly isDraft?: true;
+  /** For a row that is `missing`: what the roster says about the student's work. */
   readonly expected?: ExpectedWork;
   /** The attempt that counts. */
   readonly attempt?: CountedAttempt;
@@ -133,6 +135,12 @@ export interface SubmissionOrigin extends Identity {
 export interface ExpectedWork extends PlatformDeadline {
   /** Present if the roster names a repository that `class` was not given. */
   readonly hasRepository?: true;
+  /** The platform's status of the work, such as `Reopened`. Missing if it says that there is no work. */
+  readonly status?: string;
+  /** The student's cell in the gradebook's column, unless it is empty. */
+  readonly grade?: string;
+  /** The maximum of that column. */
+  readonly gradeMax?: number;
 }
 
 /** What one person gets for a hand-in. */
@@ -205,13 +213,13 @@ export interface SubmissionResult extends SubmissionOrigin {
   readonly earned: number;
   /**
    * The grade by the weights and deadlines of the course file. Only with a course file, and only if it is graded
-   * and it is known what its time costs. It includes the points by hand. With `missing: 0`, a row that is
-   * `missing` can have it, too.
+   * and it is known what its time costs. It includes the points by hand. A row that is `missing` has it once
+   * you have confirmed it or given it by hand.
    */
   readonly score?: number;
   /** How late it is by the deadline of the course file. Only if it is late. */
   readonly lateness?: Lateness;
-  /** Why the grade is doubtful. */
+  /** Why the grade is doubtful, or how the platform contradicts a row that is `missing`. */
   readonly toCheck?: string;
   /** The score that the instructor has confirmed for a doubtful grade; without a course file, the points. */
   readonly confirmedScore?: number;
@@ -223,8 +231,10 @@ export interface SubmissionResult extends SubmissionOrigin {
   readonly costs?: readonly SubmissionCosts[];
   /** Why only `npx typekv term` can give the score. */
   readonly leftToTerm?: string;
-  /** Why `missing: 0` does not apply to this row yet, and what to do. */
+  /** Why a row that is `missing` is not on the list to confirm yet, and what to do. */
   readonly whyNotZero?: string;
+  /** Present while a row that is `missing` is on the list to confirm: the end of the student's last day. */
+  readonly missingAt?: string;
   /** All attempts that were graded. Only if several attempts or commits compete. */
   readonly gradedAttempts?: readonly GradedAttempt[];
   /** SHA-256 of the student's files, in hexadecimal digits; `null` if there are none. Equal files have equal hashes. */
@@ -300,8 +310,6 @@ export interface ClassTimes {
 export interface SubmissionTimes {
   /** When the hand-in was last read, in ISO 8601. */
   readonly readAt?: string;
-  /** The date of its newest file, in ISO 8601; `null` if it says nothing about the time of the download. */
-  readonly fetchedAt?: string | null;
   readonly wallSeconds: number;
   /** The CPU time that the grader's workers spent on this submission's tests. */
   readonly cpuSeconds: number;

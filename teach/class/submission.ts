@@ -31,8 +31,6 @@ export interface FoundClass {
   readonly submissions: readonly Submission[];
   /** When the reading began, in ISO 8601. */
   readonly readAt?: string;
-  /** By the key of a row: see `SubmissionTimes.fetchedAt`. */
-  readonly fetchTimes?: ReadonlyMap<string, string | null>;
   /** What the course file says about each row, by key. */
   readonly settings?: ReadonlyMap<string, RowSettings>;
   /** Whether an entry of `students` in the course file cannot take effect. */
@@ -45,6 +43,8 @@ export interface FoundClass {
   readonly gradebook?: Gradebook;
   /** The scores that the instructor has confirmed, by key. */
   readonly confirmed?: ReadonlyMap<string, readonly number[]>;
+  /** The time under which `confirm-missing` names a student, by key. */
+  readonly confirmedMissing?: ReadonlyMap<string, number>;
   /** What the instructor must correct or add in the course file. */
   readonly courseProblems?: readonly CourseProblem[];
 }

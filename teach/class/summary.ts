@@ -6,7 +6,8 @@ import type { FileAccount } from '#teach/hand-in/hand-in';
 
 import { type SubmissionChange, describeCauses, describePoints } from './changes';
 import { accountGroups, nameWithId, originFacts, withDistinctNames } from './describe';
-import { type ProblemGroup, type ProblemRow, exitCodeOf, problemGroups } from './problems';
+import { needsScore } from './personal-grades';
+import { type ProblemGroup, type ProblemRow, exitCodeOf, problemGroups, showsReason } from './problems';
 import type { ClassResults, SubmissionResult } from './results';
 import type { FoundClass, Submission } from './submission';
 
@@ -39,13 +40,19 @@ export function gradeSummary(
   const omissions = new Set(submissions.flatMap(({ unexplained }) => unexplained ?? []));
   return withRemarks({ lines: [...groups.flatMap(problemLines), '', total], exitCode: exitCodeOf(groups) }, [
     ...(open === 0 ? [] : [`Only npx typekv term gives the score of ${quantity(open, 'submission')}.`]),
+    ...draftRemarks(submissions.filter((row) => row.isDraft === true && needsScore(row)).map(nameWithId)),
     ...missingRemarks(submissions),
     ...Array.from(omissions, (omission) => `Graded, but an explanation is missing. ${omission}`),
   ]);
 }
 
+export function draftRemarks(names: readonly string[]): string[] {
+  const advice = "If drafts do not count, enter 'score: 0' with a reason.";
+  return names.length === 0 ? [] : [`Graded, but only a draft that was not submitted: ${names.join('; ')}. ${advice}`];
+}
+
 function missingRemarks(rows: readonly SubmissionResult[]): string[] {
-  const zeros = rows.filter(({ state, score }) => state === 'missing' && score !== undefined).length;
+  const zeros = rows.filter(({ state, score, isWithheld }) => state === 'missing' && score === 0 && !isWithheld).length;
   const open = Map.groupBy(rows, ({ whyNotZero }) => whyNotZero);
   open.delete(undefined);
   return [
@@ -125,13 +132,12 @@ function byFolder(paths: readonly string[]): string {
   return lists.join(', ');
 }
 
-export function problemLines({ title, problems }: ProblemGroup): string[] {
-  const entries = problems.flatMap(({ subject, reason, row }) => [
-    ...indented(subject, 2),
-    // The title says all about a student who has handed in nothing.
-    ...(row?.state === 'missing' ? [] : reasonLines(reason, row)),
+export function problemLines({ title, advice, problems }: ProblemGroup): string[] {
+  const entries = problems.flatMap((problem) => [
+    ...indented(problem.subject, 2),
+    ...(showsReason(problem) ? reasonLines(problem.reason, problem.row) : []),
   ]);
-  return ['', `${title} (${problems.length})`, ...entries];
+  return ['', `${title} (${problems.length})`, ...entries, ...(advice === undefined ? [] : indented(advice, 0))];
 }
 
 /** Keeps each path and each setting on one line, because the instructor copies them into the course file. */

@@ -36,14 +36,8 @@ import { type FoundClass, handedIn } from '#teach/class/submission';
 import { type Summary, changedGradeLines, dryRunSummary, gradeSummary, withRemarks } from '#teach/class/summary';
 import { typeErrorsOf } from '#teach/class/type-errors';
 import { writeViews } from '#teach/class/write-views';
-import { withMissingScores, withScores } from '#teach/course/class-scores';
-import {
-  foreseenDoubts,
-  gradeToImport,
-  howToConfirm,
-  parseConfirmations,
-  withConfirmations,
-} from '#teach/course/confirmations';
+import { foreseenConflicts, withMissingScores, withScores } from '#teach/course/class-scores';
+import { confirmationLines, foreseenDoubts, parseConfirmations, withConfirmations } from '#teach/course/confirmations';
 import type { Assignment, Confirmation } from '#teach/course/course';
 import {
   COURSE_RULES,
@@ -53,6 +47,7 @@ import {
   partsToGrade,
   readAssignment,
 } from '#teach/course/course-options';
+import { checkedMaximum } from '#teach/course/work-score';
 import { withGradebookPlan, writeGradebook } from '#teach/gradebook/class-gradebook';
 import { type Roster, readRoster } from '#teach/gradebook/roster';
 import { askWitness } from '#teach/own-tests/ask-witness';
@@ -240,7 +235,10 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
   const remarks = [...regrade.plan.remarks(found), ...terms.remarks];
   print(`Found ${quantity(handedIn(toGrade).length, 'submission')}.`);
   if (folder === undefined) {
-    const plan = dryRunSummary(toGrade, foreseenDoubts(found, assignment, regrade.storedRows));
+    const tests = selection.tests.map(({ test }) => test);
+    const conflicts = foreseenConflicts(found, assignment, assignment && checkedMaximum(assignment, tests));
+    const doubts = new Map([...foreseenDoubts(found, assignment, regrade.storedRows), ...conflicts]);
+    const plan = dryRunSummary(toGrade, doubts);
     return conclude(withGradebookPlan(withRemarks(plan, remarks), found, selection, assignment));
   }
 
@@ -252,8 +250,8 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
     dropped: assignment?.dropped.map(({ id }) => id),
   };
   const graded = withScores(await grade(toGrade, grading, flags), toGrade, assignment, course);
-  const merged = withMissingScores(regrade.merged(graded), found, assignment, folder.stagedRun().times);
-  const results = withConfirmations(merged, found, regrade.storedRows);
+  const merged = withConfirmations(regrade.merged(graded), found, regrade.storedRows);
+  const results = withMissingScores(merged, found, assignment, regrade.storedRows);
 
   const changes = regrade.changes(results);
   const logLines = changeLines(regrade.history(results), { time: new Date(), user: userName() });
@@ -267,9 +265,7 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
   const summary = withRemarks(gradeSummary(results, join(folder.path, 'index.html'), graded.submissions), remarks);
   const { lines, exitCode } = writeGradebook(summary, found, results, folder.path);
   folder.recordFiles(results);
-  const withheld = results.submissions.filter(({ isWithheld }) => isWithheld);
-  const scores = withheld.map((row) => ({ key: row.key, score: gradeToImport(row, results)! }));
-  return conclude({ lines: [...lines, ...howToConfirm(scores, assignment)], exitCode });
+  return conclude({ lines: [...lines, ...confirmationLines(results, assignment)], exitCode });
 }
 
 function printChanges(changes: readonly SubmissionChange[]): void {

@@ -19,7 +19,7 @@ import { withFolderLock } from '#teach/stored/folder-lock';
 import { matchPeople } from '#teach/term/match-people';
 import { readFolders } from '#teach/term/read-folders';
 import { TERM_USE, writeTerm } from '#teach/term/term-folder';
-import { chosenColumns, excuseMarks, importRemarks, termGradebooks } from '#teach/term/term-gradebook';
+import { chosenColumns, gradebookCells, importRemarks, termGradebooks } from '#teach/term/term-gradebook';
 import { confirmationLines, gradingRemarks, termProblems, termRemarks } from '#teach/term/term-problems';
 import { termTable } from '#teach/term/term-table';
 import { completeness } from '#teach/term/term-views';
@@ -65,7 +65,7 @@ export function term(paths: readonly string[], flags: TermFlags): ExitCode {
   );
   const matched = matchPeople(folders, roster);
   const columns = chosenColumns(shown, flags.column ?? []);
-  const table = termTable(assignments, { folders, matched, isExcused: excuseMarks(roster, columns, matched) }, shown);
+  const table = termTable(assignments, { folders, matched, cellOf: gradebookCells(roster, columns, matched) }, shown);
   const groups = termProblems(table, folders);
   showProgress('Writing the table and the pages');
   const imports = writeTerm(out, { table, groups, gradebooks: termGradebooks(table, roster, columns) });

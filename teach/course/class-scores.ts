@@ -1,13 +1,12 @@
 import type { Course } from '#grader/catalogue/course';
-import { downloadTime } from '#teach/class/downloads/fetch-time';
 import { isExcused, needsScore } from '#teach/class/personal-grades';
-import { reasonOfRoster } from '#teach/class/problems';
-import type { ClassResults, ClassTimes, SubmissionResult } from '#teach/class/results';
+import { type ProblemRow, reasonOfRoster } from '#teach/class/problems';
+import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import type { FoundClass, Submission } from '#teach/class/submission';
 import { ownTestsHash } from '#teach/own-tests/same-tests';
 
 import type { Assignment } from './course';
-import { missingScore } from './missing-work';
+import { type MissingOutcome, missingOutcome } from './missing-work';
 import { type ScoredWork, reasonsToCheck } from './reasons-to-check';
 import { rounded } from './score';
 import {
@@ -75,25 +74,67 @@ export function withScores(
   };
 }
 
-/** Applies `missing: 0`. It depends on all rows of the folder, also on those that a regrade keeps. */
+/**
+ * Decides on the students without a hand-in. That depends on all rows of the folder, also on those that a regrade keeps.
+ *
+ * @param stored the rows before this run. A stored score stays in its row, and is withheld while it is not confirmed
+ */
 export function withMissingScores(
   results: ClassResults,
-  { settings, hasUnusedEntries = false }: FoundClass,
+  found: FoundClass,
   assignment: Assignment | undefined,
-  times: ClassTimes | undefined,
+  stored: readonly SubmissionResult[] = [],
 ): ClassResults {
-  if (assignment?.isMissingZero !== true) return results;
-  const hasUnmatched =
-    results.submissions.some((row) => row.state === 'ambiguous' || reasonOfRoster(row) !== undefined) ||
-    results.account.some(({ use }) => use === 'ambiguous');
-  const facts = { fetchedAt: downloadTime(results.submissions, times), hasUnmatched, hasUnusedEntries };
+  const outcomes = missingOutcomes({ ...results, possible: results.possibleScore }, found, assignment);
   const submissions = results.submissions.map((row): SubmissionResult => {
-    if (row.state !== 'missing' || !needsScore(row)) return row;
-    const outcome = missingScore(assignment, { ...facts, settings: settings!.get(row.key)!, expected: row.expected });
-    if ('gap' in outcome) return { ...row, whyNotZero: outcome.gap };
-    return { ...row, score: withHandPoints(0, row.byHand), notes: [outcome.note, ...row.notes] };
+    if (row.state !== 'missing') return row;
+    if (row.byHand?.score !== undefined && needsScore({ ...row, byHand: undefined }))
+      return { ...row, score: withHandPoints(undefined, row.byHand), leftToTerm: undefined };
+    const outcome = outcomes.get(row.key);
+    if (outcome === undefined) return row;
+    if (outcome.kind === 'confirmed')
+      return { ...row, score: withHandPoints(0, row.byHand), notes: [outcome.note, ...row.notes] };
+
+    const earlier = stored.find(({ key, state }) => key === row.key && state === 'missing');
+    const hasStoredScore = earlier?.score !== undefined && earlier.byHand?.score === undefined;
+    const open = hasStoredScore ? { ...row, score: earlier.score, isWithheld: true as const } : row;
+    if (outcome.kind === 'listed') return { ...open, missingAt: outcome.missingAt };
+    return outcome.kind === 'conflict' ? { ...open, toCheck: outcome.toDo } : { ...open, whyNotZero: outcome.toDo };
   });
   return { ...results, submissions };
+}
+
+/** For a dry run: how the platform contradicts the students without a hand-in, by key. */
+export function foreseenConflicts(found: FoundClass, assignment?: Assignment, possible?: number): [string, string][] {
+  const submissions = found.submissions.map((row) => ({ ...row, ...row.problem }));
+  const outcomes = missingOutcomes({ submissions, account: found.account, possible }, found, assignment);
+  return [...outcomes].flatMap(([key, outcome]) => (outcome.kind === 'conflict' ? [[key, outcome.toDo]] : []));
+}
+
+interface WholeClass extends Pick<ClassResults, 'account'> {
+  readonly submissions: readonly ProblemRow[];
+  /** The highest score. */
+  readonly possible: number | undefined;
+}
+
+/** By key. An assignment without a deadline has no last day, so none of its work is known to be missing. */
+function missingOutcomes(
+  { submissions, account, possible }: WholeClass,
+  { settings, confirmedMissing, hasUnusedEntries = false }: FoundClass,
+  assignment: Assignment | undefined,
+): ReadonlyMap<string, MissingOutcome> {
+  if (assignment?.deadline === undefined) return new Map();
+  const counting = submissions.filter(({ people }) => people?.length !== 0);
+  const hasUnmatched =
+    counting.some((row) => row.state === 'ambiguous' || reasonOfRoster(row) !== undefined) ||
+    account.some(({ use }) => use === 'ambiguous');
+  const missing = submissions.filter((row) => row.state === 'missing' && needsScore(row));
+  return new Map(
+    missing.map(({ key, expected }) => {
+      const own = { settings: settings!.get(key)!, expected, confirmedAt: confirmedMissing?.get(key) };
+      return [key, missingOutcome(assignment, { ...own, possible, hasUnmatched, hasUnusedEntries })];
+    }),
+  );
 }
 
 function checked(result: SubmissionResult, work?: ScoredWork): SubmissionResult {

@@ -1,6 +1,6 @@
 /**
  * A doubtful score is in no file to import until the instructor confirms it. A confirmation names the row and the
- * score, so it does not cover another score after a later hand-in.
+ * score, so it does not cover another score after a later hand-in. That of missing work names the row and a time.
  */
 import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
@@ -14,6 +14,7 @@ import { hashOfFiles } from '#teach/hand-in/part-files';
 import type { Assignment, Confirmation } from './course';
 import { SCORE } from './read-hand-points';
 import { aboutLateness, aboutMailedWork, aboutOtherHandIn } from './reasons-to-check';
+import { timeText } from './times';
 
 /** Reads the value of `--confirm`: `ada=0,bob=16`. @throws UsageError */
 export function parseConfirmations(option = ''): Confirmation[] {
@@ -52,7 +53,7 @@ export function withConfirmations(
     const grade = gradeToImport(row, results);
     const doubt = row.toCheck ?? aboutOtherHandIn(row, rows);
     if (row.state === 'missing') return row;
-    if (grade === undefined || doubt === undefined || !needsScore(row) || row.people?.length === 0) return row;
+    if (grade === undefined || doubt === undefined || !needsScore(row)) return row;
     const earlier = remembered.find(({ key, filesHash }) => key === row.key && filesHash === row.filesHash);
     const scores = found.confirmed?.get(row.key) ?? [earlier?.confirmedScore];
     if (scores.includes(grade)) return { ...row, confirmedScore: grade };
@@ -76,7 +77,7 @@ export function foreseenDoubts(
     const lateness = isDated ? aboutLateness(row, { assignment: assignment!, timing }) : undefined;
     return lateness ?? (row.problem === undefined ? aboutMailedWork(row, rows) : undefined);
   };
-  const open = rows.filter((row) => needsScore(row) && row.people?.length !== 0 && !settled.has(row.key));
+  const open = rows.filter((row) => needsScore(row) && !settled.has(row.key));
   return new Map(open.map((row) => [row.key, doubtOf(row)]));
 }
 
@@ -84,6 +85,14 @@ export function foreseenDoubts(
 export function whyWithheld(reasons: readonly (string | undefined)[], score: number, confirmed?: number): string {
   const instead = confirmed === undefined ? '' : `, but you have confirmed ${confirmed}`;
   return [`The score is ${score}${instead}.`, ...reasons].filter(Boolean).join(' ');
+}
+
+/** The settings that confirm the doubtful scores of a class, and its list of missing work. */
+export function confirmationLines(results: ClassResults, assignment: Assignment | undefined): string[] {
+  const withheld = results.submissions.filter(({ state, isWithheld }) => isWithheld && state !== 'missing');
+  const scores = withheld.map((row) => ({ key: row.key, score: gradeToImport(row, results)! }));
+  const listed = results.submissions.flatMap(({ key, missingAt }) => (missingAt ? { key, missingAt } : []));
+  return [...howToConfirm(scores, assignment), ...howToConfirmMissing(listed, assignment)];
 }
 
 /** What to print so that the instructor can confirm these scores. The last line is never wrapped, for pasting. */
@@ -98,11 +107,48 @@ export function howToConfirm(scores: readonly { key: string; score: number }[], 
   const entries = new Map(confirmations.map((each) => [each.id, each.scores]));
   for (const { key } of scores)
     entries.set(key, [...new Set(scores.flatMap((each) => (each.key === key ? each.score : [])))]);
-  const texts = Array.from(entries, ([id, values]) => {
-    const key = /^\w[\w@.-]*$/.test(id) ? id : JSON.stringify(id);
-    return `${key}: ${values.length === 1 ? values[0] : `[${values.join(', ')}]`}`;
-  });
+  const texts = Array.from(
+    entries,
+    ([id, values]) => `${yamlText(id)}: ${values.length === 1 ? values[0] : `[${values.join(', ')}]`}`,
+  );
   const verb = confirmations.length === 0 ? 'add this line to' : "let this line replace 'confirm' in";
   const advice = [`To confirm the listed scores, ${verb} the`, `assignment ${name}, and repeat the command:`];
   return ['', ...advice, `    confirm: { ${texts.join(', ')} }`];
+}
+
+/** A student on the list of missing work. `missingAt` is the end of their last day, as `timeText` writes it. */
+export interface ListedStudent {
+  readonly key: string;
+  readonly missingAt: string;
+}
+
+/** The time after which the download must have been made, so that it can show all of these students as missing. */
+export function timeOfList(listed: readonly Pick<ListedStudent, 'missingAt'>[]): string {
+  const times = listed.map(({ missingAt }) => missingAt);
+  return times.reduce((latest, each) => (Date.parse(each) > Date.parse(latest) ? each : latest));
+}
+
+/** Like `howToConfirm`. It is a setting of its own, so that nobody confirms the list together with other scores. */
+export function howToConfirmMissing(listed: readonly ListedStudent[], assignment?: Assignment): string[] {
+  if (listed.length === 0 || assignment === undefined) return [];
+  const { name, zone, confirmedMissing = [] } = assignment;
+  const time = timeOfList(listed);
+  const timeById = new Map(confirmedMissing.map((each) => [each.id, timeText(each.time, zone)]));
+  for (const { key } of listed) timeById.set(key, time);
+  const lists = Array.from(
+    Map.groupBy(timeById.keys(), (id) => timeById.get(id)),
+    ([when, ids]) => `"${when}": [${ids.map(yamlText).join(', ')}]`,
+  );
+  const verb = confirmedMissing.length === 0 ? 'add this line to' : "let this line replace 'confirm-missing' in";
+  return [
+    '',
+    `If you downloaded all submissions after ${time}, confirm`,
+    `that the missing students score 0: ${verb}`,
+    `the assignment ${name}, and repeat the command:`,
+    `    confirm-missing: { ${lists.join(', ')} }`,
+  ];
+}
+
+function yamlText(id: string): string {
+  return /^\w[\w@.-]*$/.test(id) ? id : JSON.stringify(id);
 }

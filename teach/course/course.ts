@@ -29,10 +29,6 @@ export interface Assignment {
   readonly gradeOptions?: GradeOptions;
   /** Where the file sets each of these options. The command line can choose only the others. */
   readonly optionPlaces?: Partial<Record<GradeOptionName, Place>>;
-  /** Whether a student without a hand-in scores 0, once it is certain that none can count. */
-  readonly isMissingZero?: boolean;
-  /** The time of the download, if the instructor states it because the dates of the files do not show it. */
-  readonly fetched?: number;
   /** The tests that do not count for the score. */
   readonly dropped: readonly { readonly id: string; readonly place: Place }[];
   /**
@@ -48,6 +44,7 @@ export interface Assignment {
   readonly commit: 'best' | 'last' | 'last-on-time' | { readonly revision: string };
   readonly students: readonly StudentSettings[];
   readonly confirmations?: readonly Confirmation[];
+  readonly confirmedMissing?: readonly MissingConfirmation[];
   readonly tests: readonly OwnTestFile[];
 }
 
@@ -115,6 +112,12 @@ export interface NamedStudent {
 /** An entry of `confirm`. It has several scores if the late budgets of a group's members differ. */
 export interface Confirmation extends NamedStudent {
   readonly scores: readonly number[];
+}
+
+/** A student under `confirm-missing`. */
+export interface MissingConfirmation extends NamedStudent {
+  /** The student had handed in nothing at this time, in milliseconds since 1970. */
+  readonly time: number;
 }
 
 export interface StudentSettings extends NamedStudent, Omit<PersonalSettings, 'isWithdrawn'> {

@@ -48,14 +48,13 @@ function refuseTermKeys({ name, place, late, dropped, students }: Assignment): v
 }
 
 /** What the instructor must know about the settings of students in the archive. */
-export function gradescopeRemarks({ students, withdrawn = [], isMissingZero }: Assignment): readonly string[] {
+export function gradescopeRemarks({ students, withdrawn = [] }: Assignment): readonly string[] {
   const extended = students.filter(({ extension }) => extension !== undefined).map(({ id }) => id);
   const unused = students.filter(({ use, submitted, revision }) => (use ?? submitted ?? revision) !== undefined);
   const exempt = [...students.filter(({ excuse }) => excuse !== undefined), ...withdrawn];
   const check = `${quantity(extended.length, 'extension')}: ${extended.join(', ')}. Check them on Gradescope.`;
   return [
     ...(extended.length === 0 ? [] : [check]),
-    ...(isMissingZero === true ? ['Gradescope grades only uploads. class and term give missing work its 0.'] : []),
     ...unused.map(
       ({ place, id }) => `${place}: ${id}: only class reads use, revision and submitted. They are not in the archive.`,
     ),

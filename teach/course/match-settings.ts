@@ -88,6 +88,21 @@ export function matchConfirmations(
 }
 
 /**
+ * The time under which `confirm-missing` names each row, by key. An entry that names nobody is no problem: missing
+ * students often leave the roster, and a misspelled one stays on the list.
+ *
+ * @throws UsageError if an entry that is no key names several rows
+ */
+export function matchMissing({ confirmedMissing = [] }: Assignment, rows: readonly KnownRow[]): Map<string, number> {
+  const times = new Map<string, number>();
+  for (const entry of confirmedMissing.toSorted((one, other) => one.time - other.time)) {
+    const row = rows.find(({ key }) => key === entry.id) ?? rowNamedBy(entry, rows);
+    if (row !== undefined) times.set(row.key, entry.time);
+  }
+  return times;
+}
+
+/**
  * The late budget of each row, and the entries that name nobody.
  *
  * @throws UsageError if an entry names several rows, or two entries name one row

@@ -10,7 +10,15 @@ import { HELP_LEVELS } from '#harness/report/report-data';
 import { readUserText } from '#grader/user-text';
 import { isBelow } from '#server/system/paths';
 
-import type { Assignment, LateBudget, NamedStudent, OwnTestFile, StudentSettings, WeightedParts } from './course';
+import type {
+  Assignment,
+  LateBudget,
+  MissingConfirmation,
+  NamedStudent,
+  OwnTestFile,
+  StudentSettings,
+  WeightedParts,
+} from './course';
 import { withPlainLayout, withPlainPunctuation } from './pasted-text';
 import { GRADING_KEYS, type GradingFields, readGrading } from './read-grading';
 import { HAND_KEYS, examOf, handSettingsOf, scoreIn } from './read-hand-points';
@@ -48,19 +56,25 @@ export function parseCourse(text: string, file: string, warn?: Warn): readonly A
   }
 }
 
+const CONFIRM_LIST = 'Remove it. class lists the missing students, who score 0 when you confirm that list.';
+const RETIRED_KEYS = { missing: CONFIRM_LIST, fetched: CONFIRM_LIST };
+
 function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
-  const fields = root.fields([
-    'timezone',
-    'guesses',
-    'help',
-    'algorithm-hints',
-    'agents-file',
-    'late-budget',
-    'students',
-    'labs',
-    ...GRADING_KEYS,
-    'assignments',
-  ]);
+  const fields = root.fields(
+    [
+      'timezone',
+      'guesses',
+      'help',
+      'algorithm-hints',
+      'agents-file',
+      'late-budget',
+      'students',
+      'labs',
+      ...GRADING_KEYS,
+      'assignments',
+    ],
+    RETIRED_KEYS,
+  );
   const { timezone, assignments } = fields;
   const zone = timezone?.text() ?? root.refuse("timezone is missing. Add a line such as 'timezone: Europe/Berlin'.");
   const mistake = whyNoZone(zone);
@@ -85,7 +99,6 @@ function assignmentsOf(root: Setting, file: string): readonly Assignment[] {
     fields['late-budget']?.refuse("no assignment can use it. Add 'late: { penalty: 10%, last-day: 3 }' to one.");
   if (all.every(({ gradeOptions }) => gradeOptions?.assume === undefined) && fields.assume?.items().length)
     fields.assume.refuse('no assignment builds on these parts without grading them. Remove the key.');
-  if (all.every(({ deadline }) => deadline === undefined)) fields.missing?.refuse(NEEDS_DEADLINE);
   return all;
 }
 
@@ -106,9 +119,9 @@ const KEYS = [
   'revision',
   'students',
   'confirm',
+  'confirm-missing',
   'tests',
   'drop',
-  'fetched',
   'column',
   ...GRADING_KEYS,
   'out-of',
@@ -116,7 +129,7 @@ const KEYS = [
 ] as const;
 
 function assignmentOf(setting: Setting, course: CourseFile): Assignment {
-  const fields = setting.fields(KEYS);
+  const fields = setting.fields(KEYS, RETIRED_KEYS);
   const { zone, helpSettings, lateBudget, withdrawn, labs } = course;
   const column = fields.column?.freeText();
   const common = { name: setting.key, place: setting.place, column, zone, helpSettings, lateBudget, withdrawn, labs };
@@ -125,7 +138,6 @@ function assignmentOf(setting: Setting, course: CourseFile): Assignment {
   const parts = partsOf(fields.parts ?? setting.refuse(NEEDS_PARTS), catalogue);
   const graded = parts.flatMap((each) => each.parts);
   const grading = readGrading(fields, course.shared, graded, catalogue);
-  if (grading.isMissingZero !== true) fields.fetched?.refuse("this has no effect without 'missing: 0' and a deadline.");
   (fields['out-of'] ?? fields.reason)?.refuse('this key is only for an assignment without parts, such as an exam.');
   const deadline = fields.deadline && deadlineOf(fields.deadline, course);
   const attempt = fields.attempt?.oneOf(['last', 'first', 'last-on-time', 'best']) ?? 'last';
@@ -133,7 +145,7 @@ function assignmentOf(setting: Setting, course: CourseFile): Assignment {
   if (fields.commit !== undefined) fields.revision?.refuse('commit also chooses the commit. Keep one of the two keys.');
   if (deadline === undefined) {
     const onTime = [fields.attempt, fields.commit].find((field) => field?.text() === 'last-on-time');
-    (fields.late ?? fields.undated ?? fields.missing ?? onTime)?.refuse(NEEDS_DEADLINE);
+    (fields.late ?? fields.undated ?? fields['confirm-missing'] ?? onTime)?.refuse(NEEDS_DEADLINE);
   }
   const late = fields.late === undefined ? NO_LATE_WORK : lateOf(fields.late, lateBudget);
   const withGrace = (time?: number): number | undefined => time && time + (late.graceMinutes ?? 0) * 60_000;
@@ -142,7 +154,6 @@ function assignmentOf(setting: Setting, course: CourseFile): Assignment {
     ...common,
     parts,
     ...grading,
-    fetched: fields.fetched && fetchedOf(fields.fetched, course),
     dropped: fields.drop?.items().map((item) => ({ id: item.text(), place: item.place })) ?? [],
     deadline: withGrace(deadline),
     late,
@@ -153,6 +164,7 @@ function assignmentOf(setting: Setting, course: CourseFile): Assignment {
     confirmations: fields.confirm
       ?.entries()
       .map((entry) => ({ id: entry.key, place: entry.place, scores: entry.items().map(scoreIn) })),
+    confirmedMissing: fields['confirm-missing']?.entries().flatMap((entry) => missingListOf(entry, course)),
     tests: fields.tests === undefined ? [] : testsOf(fields.tests, course),
   };
 }
@@ -225,17 +237,19 @@ function testsOf(setting: Setting, { folder, labs }: CourseFile): readonly OwnTe
   });
 }
 
-function fetchedOf(setting: Setting, course: CourseFile): number {
-  const time = instantOf(setting, course);
-  return time <= Date.now() ? time : setting.refuse('this time is in the future. Enter it after the download.');
+/** An entry of `confirm-missing`: a time, and the students who had handed in nothing then. */
+function missingListOf(entry: Setting, course: CourseFile): MissingConfirmation[] {
+  const start = instantOf(entry, course, entry.key);
+  if (start > Date.now()) entry.refuse('this time is in the future, so work can still come. Remove the entry.');
+  const time = endOf(start, entry.key);
+  return entry.items().map((item) => ({ id: item.text(), place: item.place, time }));
 }
 
 function deadlineOf(setting: Setting, course: CourseFile): number {
   return endOf(instantOf(setting, course), setting.text());
 }
 
-function instantOf(setting: Setting, { zone }: CourseFile): number {
-  const text = setting.text();
+function instantOf(setting: Setting, { zone }: CourseFile, text = setting.text()): number {
   const instants =
     instantsOf(text, zone) ??
     setting.refuse(`'${text}' is not a valid date and time. ${whyNoTime(text)} Write it as 2027-03-01 23:59.`);

@@ -7,19 +7,18 @@ import type { Assignment } from './course';
 import { partsNamed } from './read-lab-list';
 import type { Setting } from './setting';
 
-export const GRADING_KEYS = ['assume', 'seeds', 'seed-base', 'missing'] as const;
+export const GRADING_KEYS = ['assume', 'seeds', 'seed-base'] as const;
 
 export type GradingFields = Partial<Record<(typeof GRADING_KEYS)[number], Setting>>;
 
 /** @param graded the names of the assignment's parts */
 export function readGrading(
-  own: GradingFields & { readonly deadline?: Setting },
+  own: GradingFields,
   shared: GradingFields,
   graded: readonly string[],
   course: Course,
-): Pick<Assignment, 'gradeOptions' | 'optionPlaces' | 'isMissingZero'> {
-  const { assume, seeds, 'seed-base': seedBase, missing } = { ...shared, ...own };
-  const hasDeadline = own.deadline !== undefined;
+): Pick<Assignment, 'gradeOptions' | 'optionPlaces'> {
+  const { assume, seeds, 'seed-base': seedBase } = { ...shared, ...own };
   const parts = course.parts.filter(({ name }) => graded.includes(name));
   const assumed = assume && assumedParts(assume, parts, course, own.assume !== undefined);
   return {
@@ -29,7 +28,6 @@ export function readGrading(
       seedBase: seedBase?.number(/^(\d{1,15})$/, 'a whole number such as 500000'),
     }),
     optionPlaces: { assume: assume?.place, seeds: seeds?.place, seedBase: seedBase?.place },
-    isMissingZero: missing?.oneOf(['0', 'gap']) === '0' && hasDeadline,
   };
 }
 

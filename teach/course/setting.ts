@@ -65,6 +65,10 @@ export class Setting {
     throw new UsageError(this.describe(message));
   }
 
+  warn(message: string): void {
+    this.source.warn?.(this.describe(message));
+  }
+
   /** The message with the line and the key. */
   describe(message: string): string {
     return visibleText(`${this.place}: ${this.key}: ${message}${this.source.hintAt(this.offset)}`);
@@ -83,7 +87,7 @@ export class Setting {
     const text = this.text();
     if (!isScalar(node) || node.type !== 'PLAIN') return text;
     if (/^(?:null|Null|NULL|~)$/.test(text))
-      source.warn?.(this.describe(`this is read as the text '${text}'. If you mean no value, remove the key.`));
+      this.warn(`this is read as the text '${text}'. If you mean no value, remove the key.`);
     const rest = REST_OF_TEXT.exec(source.text.slice(node.range[1]));
     if (rest === null) return text;
     const advice = 'If it belongs to the text, put the whole text in quotes.';
@@ -139,9 +143,19 @@ export class Setting {
     return entries;
   }
 
-  /** The values of a map with known keys. */
-  fields<const Key extends string>(keys: readonly Key[]): Partial<Record<Key, Setting>> {
-    const entries = this.entries();
+  /**
+   * The values of a map with known keys.
+   * @param retired the keys of earlier versions that have no effect, each with the advice for its warning
+   */
+  fields<const Key extends string>(
+    keys: readonly Key[],
+    retired: Readonly<Record<string, string>> = {},
+  ): Partial<Record<Key, Setting>> {
+    const entries = this.entries().filter((entry) => {
+      const isRetired = Object.hasOwn(retired, entry.key);
+      if (isRetired) entry.warn(`this setting has no effect. ${retired[entry.key]}`);
+      return !isRetired;
+    });
     const unknown = entries.find(({ key }) => !keys.includes(key as Key));
     const followsText = /[a-z], *$/i.test(this.source.text.slice(0, unknown?.offset ?? 0));
     const hint = followsText ? ' If it belongs to the text before the comma, put that text in quotes.' : '';

@@ -1,9 +1,10 @@
 /** Connects the roster and the gradebook to `class`: the rows before the grade, and the file after it. */
 import { EXIT } from '#cli/exit-codes';
 import type { Selection } from '#grader/run/plan/plan';
+import { nameWithId } from '#teach/class/describe';
 import type { Identity, PlatformDeadline, Student } from '#teach/class/downloads/student';
 import { gradeOf } from '#teach/class/personal-grades';
-import type { ClassResults } from '#teach/class/results';
+import type { ClassResults, ExpectedWork } from '#teach/class/results';
 import type { FoundClass, Submission } from '#teach/class/submission';
 import { type Summary, withRemarks } from '#teach/class/summary';
 import { gradeToImport } from '#teach/course/confirmations';
@@ -11,8 +12,9 @@ import type { Assignment } from '#teach/course/course';
 import { rounded, weighted } from '#teach/course/score';
 
 import { writeFeedback } from './feedback';
-import type { Grade } from './gradebook';
+import type { Grade, Gradebook } from './gradebook';
 import { type RosterMatch, isReplaced } from './match-roster';
+import { hasDraft } from './platform-status';
 import type { Person, Roster } from './roster';
 import { WorksheetDeadlines, worksheetDelay, worksheetTime } from './worksheet-dates';
 
@@ -21,6 +23,7 @@ export interface KnownStudent extends Student {
   /** Every name, id and address by which the course file can name the student or a member of the group. */
   readonly identities: readonly Identity[];
   readonly rosterProblem?: string;
+  readonly isDraft?: true;
 }
 
 const NOT_ON_ROSTER = 'An author of this hand-in is not on the roster.';
@@ -43,10 +46,12 @@ export function withRoster(
     const time = roster && worksheetTime(roster, uploaders);
     const lateSeconds = roster && worksheetDelay(roster, uploaders);
     const last = student.attempts.at(-1)!;
+    const isDraft = people.some((person) => hasDraft(roster!, person)) || undefined;
     return {
       ...student,
       ...completed(student, people),
       identities,
+      isDraft,
       attempts: [
         ...student.attempts.slice(0, -1),
         { ...last, time: last.time ?? time, lateSeconds, ...deadlines?.find(people) },
@@ -55,7 +60,7 @@ export function withRoster(
         ...student.notes,
         ...notes,
         ...(problem?.state === 'unmatched' ? [NOT_ON_ROSTER] : []),
-        ...(isDraft(roster, people) ? [DRAFT] : []),
+        ...(isDraft ? [DRAFT] : []),
       ],
       ambiguity: student.ambiguity ?? (problem?.state === 'ambiguous' ? problem.reason : undefined),
       rosterProblem: problem?.state === 'unmatched' ? problem.reason : undefined,
@@ -74,12 +79,6 @@ export function withRoster(
   return { known, missing };
 }
 
-/** Moodle's download also has drafts. Only the column `Status` of its English worksheet tells them apart. */
-function isDraft(roster: Roster | undefined, people: readonly Person[]): boolean {
-  const column = roster?.headers.indexOf('Status') ?? -1;
-  return people.some(({ cells }) => cells[column]?.startsWith('Draft (not submitted)') === true);
-}
-
 function completed(student: Student, people: readonly Person[]): Partial<Student> {
   const [person, other] = people;
   if (person === undefined || people.length <= (student.members?.length ?? 0)) return {};
@@ -92,9 +91,11 @@ export function identitiesOf(person: Person): Identity[] {
   return [person, ...person.ids.map((id) => ({ name: person.name, id }))];
 }
 
-export function missingRow(person: Person & PlatformDeadline, key: string): Submission {
+/** @param onPlatform the status and the grade that the roster has for the person */
+export function missingRow(person: Person & PlatformDeadline, key: string, onPlatform: ExpectedWork): Submission {
   const { name, id, email, login, line, repository, extension, unclearDeadline } = person;
   const hasRepository = repository === undefined ? undefined : true;
+  const expected: ExpectedWork = { extension, unclearDeadline, hasRepository, ...onPlatform };
   const extended = extension === undefined ? '' : ` Moodle shows an extension until ${extension.replace('T', ' ')}.`;
   const hint = repository === undefined ? '' : ' The roster names a repository: give it to the command as an argument.';
   return {
@@ -104,10 +105,7 @@ export function missingRow(person: Person & PlatformDeadline, key: string): Subm
     email,
     login,
     source: `line ${line} of the roster`,
-    expected:
-      (extension ?? unclearDeadline ?? repository) === undefined
-        ? undefined
-        : { extension, unclearDeadline, hasRepository },
+    expected: Object.values(expected).some((value) => value !== undefined) ? expected : undefined,
     notes: [],
     files: new Map(),
     problem: { state: 'missing', reason: `Nothing was handed in.${extended}${hint}` },
@@ -124,7 +122,7 @@ export function withGradebookPlan(
   const tests = selection.tests.map(({ test }) => test);
   const points = tests.reduce((sum, test) => sum + test.points, 0);
   const possible = assignment === undefined ? points : rounded(weighted(assignment, tests, tests));
-  return withRemarks(summary, gradebook?.describe(possible) ?? []);
+  return withRemarks(summary, [...testRemarks(gradebook), ...(gradebook?.describe(possible) ?? [])]);
 }
 
 /** Writes the grades and the feedback for the platform into the folder `out`, and adds how to upload them. */
@@ -143,7 +141,13 @@ export function writeGradebook(summary: Summary, found: FoundClass, results: Cla
     const result = submissions.find(({ key }) => key === found.submissions[i]!.key);
     return result === undefined || isReplaced(found.gradebook!.match?.students[i]) ? [] : [{ student, result }];
   });
-  return withRemarks({ ...summary, exitCode }, [...personalRemarks(results), ...lines, ...writeFeedback(out, rows)]);
+  const remarks = [...testRemarks(found.gradebook), ...personalRemarks(results), ...lines];
+  return withRemarks({ ...summary, exitCode }, [...remarks, ...writeFeedback(out, rows)]);
+}
+
+function testRemarks(gradebook: Gradebook | undefined): string[] {
+  const names = gradebook?.students.filter((_, i) => gradebook.isTest(i)).map(nameWithId) ?? [];
+  return names.length === 0 ? [] : [`Left out, because it is the platform's test student: ${names.join('; ')}.`];
 }
 
 /** The pages and `class.csv` have one score per group, so the instructor must learn who gets another one. */

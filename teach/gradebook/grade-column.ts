@@ -1,5 +1,6 @@
 /** Chooses the one column of the gradebook that gets the grades. */
 import { UsageError } from '#grader/usage-error';
+import type { ExpectedWork } from '#teach/class/results';
 
 import type { Person, Roster, RosterFormat } from './roster';
 
@@ -36,9 +37,23 @@ export function chooseColumn(format: RosterFormat, roster: Roster | undefined, n
   return column;
 }
 
-/** Whether the gradebook has the mark of an excuse, instead of a grade, in a person's cell of this column. */
-export function isExcusedIn({ index = -1 }: GradeColumn, { cells }: Person): boolean {
-  return /^(?:EX|Excused|Exempt)$/i.test(cells[index] ?? '');
+/** Whether a person's cell of this column says that they are excused, or that the work is not assigned to them. */
+export function isExcusedIn({ format, people }: Roster, { index = -1 }: GradeColumn, { cells }: Person): boolean {
+  if (/^(?:EX|Excused|Exempt)$/i.test(cells[index] ?? '')) return true;
+  // Canvas also writes N/A for everybody while it hides the grades of an anonymous assignment.
+  return format === 'canvas' && cells[index] === 'N/A' && people.some((other) => other.cells[index] !== 'N/A');
+}
+
+/** What a person's cell of this column has: a grade, or a text such as "Needs Grading". Moodle's `-` is nothing. */
+export function gradeIn(column: GradeColumn, { cells }: Person): Pick<ExpectedWork, 'grade' | 'gradeMax'> {
+  const cell = cells[column.index ?? -1] ?? '';
+  const isEmpty = cell === '' || cell === '-';
+  return { grade: isEmpty ? undefined : cell, gradeMax: isEmpty ? undefined : column.possible };
+}
+
+/** The grade for `points` out of `possible`, in a column that may have another maximum. */
+export function scaledGrade(points: number, possible: number, max: number | undefined): number {
+  return possible === 0 ? 0 : Math.round(((points * (max || possible)) / possible) * 100) / 100;
 }
 
 export function headersOf(columns: readonly GradeColumn[]): string {

@@ -8,19 +8,23 @@ import { UsageError } from '#grader/usage-error';
 import { quantity } from '#kit/quantity';
 import { removeIfExists } from '#server/system/files';
 import type { Identity, Student } from '#teach/class/downloads/student';
+import type { ExpectedWork } from '#teach/class/results';
 import { indexOfPerson } from '#teach/course/group-members';
 
 import {
   type GradeColumn,
   chooseColumn,
   gradeColumns,
+  gradeIn,
   headersOf,
   isExcusedIn,
   numberIn,
+  scaledGrade,
   worksheetColumn,
 } from './grade-column';
 import { IMPORT_FORMATS, type Recipient, isHarmlessKey } from './import-formats';
 import { PLATFORM_OF_IDS, type RosterMatch, matchRoster } from './match-roster';
+import { isTestAccount } from './platform-status';
 import type { Person, Roster } from './roster';
 
 export interface GradebookOptions {
@@ -83,9 +87,21 @@ export class Gradebook {
     };
   }
 
-  /** Whether the roster marks a person as excused in the column that gets the grades. */
+  /** Whether the roster marks a person as excused, or as not assigned, in the column that gets the grades. */
   excuses(person: Person): boolean {
-    return this.target !== undefined && isExcusedIn(this.target.column, person);
+    return this.exported !== undefined && isExcusedIn(this.exported, this.target!.column, person);
+  }
+
+  /** What the roster has for a person in the column that gets the grades. */
+  existingGrade(person: Person): ExpectedWork {
+    return this.target === undefined ? {} : gradeIn(this.target.column, person);
+  }
+
+  /** Whether the hand-in at this position is from the platform's test student. */
+  isTest(index: number): boolean {
+    const student = this.students[index];
+    if (student === undefined) return false;
+    return this.match === undefined ? isTestAccount(student) : this.match.students[index]!.isTest === true;
   }
 
   /** Says which column will get the grades, if they have this maximum. */
@@ -132,7 +148,7 @@ export class Gradebook {
       return this.recipients(i).flatMap((recipient) => {
         const points = typeof given === 'number' ? given : given(recipient.member);
         if (points === undefined) return [];
-        const grade = Math.round((possible === 0 ? 0 : (points * max) / possible) * 100) / 100;
+        const grade = scaledGrade(points, possible, max);
         const old = recipient.person?.cells[column.index ?? -1] ?? '';
         return [{ recipient, grade, old, key: format.keyOf(recipient) ?? '' }];
       });
@@ -149,7 +165,7 @@ export class Gradebook {
     const remarks = [
       ...list('The import replaces another grade of', replaced),
       ...list(`Moodle imports no grade above the maximum of ${max}. Raise it, or enter these grades by hand`, tooHigh),
-      ...list('Left out, because they are excused', excused),
+      ...list('Left out, because they are excused or the work is not assigned to them', excused),
       ...list(`Enter these grades by hand, because they have no id that ${format.platform} can match`, unknown),
     ];
     const isComplete = unknown.length === 0;
@@ -170,8 +186,7 @@ export class Gradebook {
       return [{ name: person.name, member: person, ...(this.exported && { id: person.id, person }) }];
     }
     const match = this.match?.students[index];
-    // The roster gives this hand-in to nobody.
-    if (match?.people.length === 0) return [];
+    if (match?.people.length === 0 || this.isTest(index)) return [];
 
     const { people = [], partners = [] } = match ?? {};
     const authors = people.filter((person) => !partners.includes(person));

@@ -4,6 +4,7 @@ import { groupsOf } from '#teach/class/downloads/findings';
 import type { Student } from '#teach/class/downloads/student';
 
 import { groupKey, membersOf } from './groups';
+import { isTestAccount } from './platform-status';
 import type { Person, Roster } from './roster';
 import { type Found, RosterMatcher, isCalled, label } from './roster-matcher';
 
@@ -15,6 +16,8 @@ export interface StudentMatch {
   /** Those of the people who get it only because the roster has them in the group of an author. */
   readonly partners?: readonly Person[];
   readonly notes: readonly string[];
+  /** Present if the platform's test student has handed it in. Then nobody gets its grade. */
+  readonly isTest?: true;
   /** The path of an ambiguous hand-in that may belong to one of the people, and so may replace this one. */
   readonly contestedBy?: string;
   /**
@@ -24,7 +27,7 @@ export interface StudentMatch {
   readonly problem?: { readonly state: 'ambiguous' | 'unmatched'; readonly reason: string };
 }
 
-/** Whether the column "hand-in" of the roster has given other hand-ins to all authors of this one. */
+/** Whether the hand-in counts for nobody: it is a test, or the column "hand-in" has given others to its authors. */
 export function isReplaced(match: StudentMatch | undefined): boolean {
   return match?.people.length === 0 && match.problem === undefined;
 }
@@ -44,7 +47,9 @@ const GROUP_REMEDY =
 export function matchRoster(roster: Roster, students: readonly Student[]): RosterMatch {
   checkAssigned(roster, students);
   const matcher = new RosterMatcher(roster, students);
-  const authors = students.map((student) => matcher.find(student));
+  const named = students.map((student) => matcher.find(student));
+  const tests = students.map((student, i) => isTestHandIn(student, named[i]!));
+  const authors = named.map((each, i) => (tests[i] ? [] : each));
   const inGroups = new Set(authors.flat().flatMap(({ people, isGroup }) => (isGroup ? people : [])));
   const open = roster.people.filter((each) => each.isStudent && each.handIn === undefined && !inGroups.has(each));
   const partners = students.map((student, i) => partnersOf(student, authors[i]!, open));
@@ -52,6 +57,7 @@ export function matchRoster(roster: Roster, students: readonly Student[]): Roste
   const owners = found.map((all) => [...new Set(all.flatMap(({ people, doubt }) => (doubt ? [] : people)))]);
   const candidates = found.map((all) => all.flatMap(({ people, doubt }) => (doubt ? people : [])));
   const matches = students.map((student, i): StudentMatch => {
+    if (tests[i]) return { people: [], notes: [], isTest: true };
     const notes = found[i]!.flatMap(({ note }) => note ?? []);
     const sourcesOf = (person: Person): string[] =>
       students.filter((_, j) => owners[j]!.includes(person)).map(sourceOf);
@@ -75,8 +81,14 @@ export function matchRoster(roster: Roster, students: readonly Student[]): Roste
     if (absent.length === 0) return match;
     return { ...match, problem: { state: 'unmatched', reason: [...absent, remedy].join(' ') } };
   });
-  const named = new Set(found.flat().flatMap(({ people }) => people));
-  return { students: matches, missing: roster.people.filter((person) => person.isStudent && !named.has(person)) };
+  const present = new Set(found.flat().flatMap(({ people }) => people));
+  return { students: matches, missing: roster.people.filter((person) => person.isStudent && !present.has(person)) };
+}
+
+/** The roster decides. It may lack the test student, because Canvas gives that account a new id at each reset. */
+function isTestHandIn(student: Student, authors: readonly Found[]): boolean {
+  const people = authors.flatMap((each) => each.people);
+  return people.length === 0 ? isTestAccount(student) : people.every(({ isTestStudent }) => isTestStudent);
 }
 
 /** The other members of the groups of a hand-in's authors. The partners of a candidate are candidates, too. */

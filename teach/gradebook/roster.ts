@@ -19,6 +19,8 @@ export interface Person extends Identity, TableRow {
   readonly handIn?: string;
   /** False for staff and for the platform's test student: they are never missing. */
   readonly isStudent: boolean;
+  /** Whether it is the account with which an instructor sees the course as a student. It gets no grade. */
+  readonly isTestStudent: boolean;
 }
 
 export interface Roster {
@@ -164,6 +166,7 @@ function personOf(row: TableRow, { format, kinds }: Layout): Person | undefined 
     group: all('group').find((cell) => !NO_GROUP.test(cell)),
     handIn: first('handIn'),
     isStudent: !isTestStudent && !isStaff,
+    isTestStudent,
   };
 }
 

@@ -43,8 +43,6 @@ export function courseFile({ zone, labs, weeks }: Plan): string {
   return [
     '# Keep this file private, because it will name students. For all settings, run: npx typekv docs course-file',
     `timezone: ${zone}`,
-    "# Missing work scores 0, if you fetch the submissions after the student's last late day.",
-    'missing: 0',
     ...(skipped === '' ? [] : assume),
     '# The score of an assignment is its points. For another weight, write: parts: { lab1: 20 }',
     'assignments:',

@@ -132,7 +132,16 @@ const origin: Record<keyof Results.SubmissionOrigin, Check> = {
   contestedBy: maybeText,
   namesake: maybeText,
   isUntouched: mark,
-  expected: optional(fields<Results.ExpectedWork>({ ...platformDeadline, hasRepository: mark })),
+  isDraft: mark,
+  expected: optional(
+    fields<Results.ExpectedWork>({
+      ...platformDeadline,
+      hasRepository: mark,
+      status: maybeText,
+      grade: maybeText,
+      gradeMax: maybeNumber,
+    }),
+  ),
   repository,
   account,
   notes: texts,
@@ -171,6 +180,7 @@ const row = fields<Results.SubmissionResult>({
   isWithheld: mark,
   leftToTerm: maybeText,
   whyNotZero: maybeText,
+  missingAt: optional(time),
   filesHash: nullable(text),
   folder: text,
   typeErrors: optional(texts),
@@ -221,7 +231,6 @@ export const CLASS_RESULTS = withRule<StoredResults>(
 
 const times = fields<Results.SubmissionTimes>({
   readAt: optional(time),
-  fetchedAt: optional(nullable(time)),
   wallSeconds: number,
   cpuSeconds: number,
 });

@@ -15,8 +15,14 @@ import type { StoredResults } from './class-shapes';
 /** Version 0.1.0 recorded neither its version nor the files that belong to no submission. */
 export function convertResults(stored: StoredResults): ClassResults {
   const { version = '0.1.0', account = [] } = stored;
-  const submissions = stored.submissions.map((row) => ({ ...row, tests: row.tests.map(withUnsafe) }));
+  const submissions = stored.submissions.map((row) => ({ ...withDraft(row), tests: row.tests.map(withUnsafe) }));
   return { ...stored, version, account, submissions };
+}
+
+/** Versions up to 0.12.0 recorded a draft only in this note. */
+function withDraft<Row extends SubmissionOrigin>(row: Row): Row {
+  const isDraft = row.notes.includes('The worksheet shows this hand-in as a draft that was not submitted.');
+  return isDraft ? { ...row, isDraft } : row;
 }
 
 const UNSAFE_IN_SIMULATIONS: ReadonlySet<string> = new Set([

@@ -1,6 +1,7 @@
 /** What the term knows about one person in one assignment. The table, the pages and the problems all follow from it. */
 import { type GradeOptions, differentOptions, gradeOptionWords } from '#grader/run/plan/grade-options';
 import { fromStored } from '#teach/class/jobs/class-options';
+import type { ListedStudent } from '#teach/course/confirmations';
 import type { HandPoints } from '#teach/course/course';
 
 import type { OwnedRow } from './match-people';
@@ -24,6 +25,10 @@ export interface CellRecord {
   readonly wait?: string;
   /** The doubtful score of the hand-in, by the key of its row. The cell is open unless that score is confirmed. */
   readonly doubt?: { readonly key: string; readonly score: number };
+  /** Present if the student is on the list of missing work that the instructor has yet to confirm. */
+  readonly listed?: ListedStudent;
+  /** Present if there is no hand-in, although the platform has work or a grade. */
+  readonly isConflict?: true;
   /** What the late budget pays: at least and at most. The two differ only if something is unsettled. */
   readonly spent: readonly [number, number];
   /** The points by hand for the group, and then those for this member. */

@@ -2,6 +2,7 @@
 import { nameWithId } from '#teach/class/describe';
 import type { SubmissionResult } from '#teach/class/results';
 import { wordsOf } from '#teach/gradebook/headers';
+import { isTestAccount } from '#teach/gradebook/platform-status';
 import type { Person, Roster } from '#teach/gradebook/roster';
 
 import { findOnRoster } from './find-on-roster';
@@ -101,14 +102,22 @@ export function matchPeople(folders: readonly GradedFolder[], roster: Roster | u
       owners: [...new Set(owners.filter((_, i) => authors[i]!.row === row))],
     }));
   });
-  const handedIn = rows.filter(({ row }) => row.state !== 'missing');
+  const handedIn = rows
+    .filter(({ row }) => row.state !== 'missing')
+    .map((each) => ({ ...each, owners: each.owners.filter((person) => !isTestStudent(person)) }));
   // Someone who has left the course without a hand-in needs no row, and neither does the staff.
   const isInClass = (person: TermPerson): boolean =>
     roster === undefined || person.listed?.isStudent === true || handedIn.some(({ owners }) => owners.includes(person));
+  const inClass = people.filter((person) => isInClass(person) && !isTestStudent(person));
   const names = [...byName].map(({ identities }) => nameWithId(identities[0]!));
   if (names.length > 0) remarks.push(`Matched by name only: ${names.join('; ')}.`);
   const missing = rows.filter(({ row }) => row.state === 'missing');
-  return { people: people.filter(isInClass), rows: handedIn, missing, excuses, remarks };
+  return { people: inClass, rows: handedIn, missing, excuses, remarks };
+}
+
+/** `class` gives the hand-in of a test student to nobody, but folders of versions up to 0.12.0 have its author. */
+function isTestStudent({ listed, identities }: TermPerson): boolean {
+  return listed?.isTestStudent ?? identities.some(isTestAccount);
 }
 
 function candidatesFor(

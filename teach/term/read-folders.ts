@@ -6,7 +6,6 @@ import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import { listNames } from '#server/system/list-files';
 import { readTimes } from '#teach/class/class-folder';
-import { downloadTime } from '#teach/class/downloads/fetch-time';
 import { fromStored } from '#teach/class/jobs/class-options';
 import { hasClassResults } from '#teach/class/read-results';
 import { RepositoryLog } from '#teach/class/regrade/repository-log';
@@ -24,8 +23,8 @@ export interface GradedFolder {
   readonly results: ClassResults;
   /** By the key of a row: when its hand-in was read, and the hash and the version of the TypeKV that graded it. */
   readonly history: ReadonlyMap<string, { readonly readAt?: number; readonly typekv?: string; version?: string }>;
-  /** See `downloadTime`. */
-  readonly fetchedAt: number;
+  /** When `class` last read work into it; `Infinity` if that is not known. */
+  readonly readAt: number;
   /** What its repositories have contained in the runs into this folder and into the others. */
   readonly repositories: RepositoryLog;
   /** Why its tests are not those of the assignment as it is now. */
@@ -51,9 +50,14 @@ export function readFolders(paths: readonly string[], course: string, all: reado
     const hasUnknownTests = hasOtherHash && ownTests.mayHaveOtherStubs === true && (now.files?.labs ?? []).length > 0;
     const outdated = whyOutdated(assignment, results, hasOtherHash && !hasUnknownTests);
     const times = readTimes(path);
-    const [history, fetchedAt] = [historyOf(times, rows), downloadTime(results.submissions, times)];
-    return { path, assignment, results, history, fetchedAt, repositories, outdated, hasUnknownTests };
+    const [history, readAt] = [historyOf(times, rows), lastReading(times)];
+    return { path, assignment, results, history, readAt, repositories, outdated, hasUnknownTests };
   });
+}
+
+function lastReading(times: ClassTimes | undefined): number {
+  const readings = Object.values(times?.submissions ?? {}).flatMap(({ readAt }) => (readAt ? Date.parse(readAt) : []));
+  return readings.length === 0 ? Infinity : Math.max(...readings);
 }
 
 function historyOf(times: ClassTimes | undefined, rows: readonly SavedRow[]): GradedFolder['history'] {

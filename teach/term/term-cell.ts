@@ -1,11 +1,12 @@
 /** Makes the record of one student for one assignment. */
 import { quantity } from '#kit/quantity';
 import { nameWithId } from '#teach/class/describe';
+import { aboutDownload } from '#teach/class/problems';
 import type { ExpectedWork } from '#teach/class/results';
 import { whyWithheld } from '#teach/course/confirmations';
 import type { RowSettings } from '#teach/course/counting-work';
 import type { Assignment, HandPoints, PersonalSettings } from '#teach/course/course';
-import { type MissingFacts, endOfLastDay, fetchAgain, missingScore } from '#teach/course/missing-work';
+import { type MissingFacts, fetchAgain, missingOutcome } from '#teach/course/missing-work';
 import { aboutMailedWork, aboutOtherHandIn, reasonsToCheck } from '#teach/course/reasons-to-check';
 import { rounded } from '#teach/course/score';
 import { timeText } from '#teach/course/times';
@@ -17,7 +18,7 @@ import { ENTER_WITHDRAWN, type OwnedRow, type TermPerson } from './match-people'
 import { type CountedWork, type RowScore, rowScore } from './row-score';
 
 /** An assignment with its hand-ins and settings, by person. */
-export interface Sheet extends Pick<MissingFacts, 'fetchedAt' | 'hasUnmatched' | 'hasUnusedEntries'> {
+export interface Sheet extends Pick<MissingFacts, 'possible' | 'readAt' | 'hasUnmatched' | 'hasUnusedEntries'> {
   readonly assignment: Assignment;
   readonly entries: ReadonlyMap<TermPerson, SheetEntry>;
   /** The hand-ins in all folders of the assignment. */
@@ -31,19 +32,23 @@ export interface Sheet extends Pick<MissingFacts, 'fetchedAt' | 'hasUnmatched' |
   readonly hasStrays: boolean;
 }
 
-export interface SheetEntry {
+export interface SheetEntry extends Pick<MissingFacts, 'confirmedAt'> {
+  /** The key by which `confirm-missing` would name the person. */
+  readonly key: string;
   readonly handIns: readonly OwnedRow[];
   /** The settings of the hand-in, which all members of a group share. */
   readonly settings: RowSettings;
   /** The settings of this person alone, with the excuse from the gradebook. */
   readonly personal: PersonalSettings;
   readonly expected: ExpectedWork;
+  /** For a person without a hand-in: whether the roster of `class` did not have them. */
+  readonly isNewcomer: boolean;
 }
 
 type Range = readonly [number, number];
 
 /** What the hand-in gives before the points by hand: work with its score, or the reason of a gap. */
-interface Outcome {
+interface Outcome extends Pick<CellRecord, 'listed' | 'isConflict'> {
   readonly reading?: Reading;
   readonly work?: CountedWork;
   readonly gap?: string;
@@ -89,7 +94,7 @@ export function recordOf(sheet: Sheet, person: TermPerson, budget: Budget): Cell
   const { excuse, byHand, isWithdrawn } = entry.personal;
   const record = scoredRecord(sheet, entry, budget);
   if (isWithdrawn === true && excuse === undefined)
-    return { ...record, state: 'withdrawn', toDo: undefined, wait: undefined };
+    return { ...record, state: 'withdrawn', toDo: undefined, wait: undefined, listed: undefined };
   if (excuse === undefined) return record;
   const own = entry.handIns.every(({ owners }) => owners.length === 1) ? record.byHand[0] : byHand;
   const toDo = own !== undefined && isWithdrawn !== true ? EXCUSED_WITH_POINTS : undefined;
@@ -99,14 +104,15 @@ export function recordOf(sheet: Sheet, person: TermPerson, budget: Budget): Cell
 function scoredRecord(sheet: Sheet, entry: SheetEntry, budget: Budget): CellRecord {
   const { assignment } = sheet;
   const { byHand, given } = handPointsOf(entry);
-  const { reading, work, gap, isWaiting, note, spent } = outcomeOf(sheet, entry, budget);
+  const { reading, work, gap, isWaiting, note, spent, ...ofMissing } = outcomeOf(sheet, entry, budget);
   const score = byHand.reduce(withHandPoints, note === undefined ? work?.score : 0);
   const ofWork = work === undefined ? [note ?? []].flat() : [...work.notes, ...droppedNotes(assignment)];
   const notes = [...ofWork, ...byHand.map(handNote)];
   const record = { reading, score, spent, byHand, notes };
   if (given !== undefined) return { ...record, state: 'final', spent: given === 0 ? NOTHING : spent };
   if (note !== undefined) return { ...record, state: 'final' };
-  if (work === undefined) return { ...record, state: 'open', toDo: gap, wait: isWaiting ? gap : undefined };
+  if (work === undefined)
+    return { ...record, ...ofMissing, state: 'open', toDo: gap, wait: isWaiting ? gap : undefined };
 
   const { folder, row } = reading!;
   const reasons = [
@@ -143,27 +149,27 @@ function aboutGrading(own: Reading, usual = own): string | undefined {
 
 const EARLIER_GAP = 'The score depends on the late budget. Settle the earlier assignments of this student first.';
 const NO_FOLDER = 'No folder has results for it. Name its folder, or end the table earlier with --until.';
+const NO_HAND_IN = 'No hand-in was found.';
 const ENTER_ZERO = "enter 'score: 0' with a reason, or 'excused: true'.";
+const NEWCOMER =
+  'The student was not on the roster of class, and may have joined late. ' +
+  "If so, you can enter an 'extension' or 'excused: true' instead.";
 
-/** An extension may have ended after the download, so 0 is not the first advice. */
 function withoutHandIn(sheet: Sheet, entry: SheetEntry): Omit<Outcome, 'spent'> {
   const { assignment } = sheet;
-  const { settings, expected } = entry;
-  const { extension } = settings;
-  if (assignment.isMissingZero === true && handPointsOf(entry).given === undefined) {
-    const outcome = missingScore(assignment, { ...sheet, settings, expected });
-    return 'gap' in outcome ? { ...outcome, gap: `No hand-in was found. ${outcome.gap}` } : outcome;
+  if (assignment.deadline === undefined || handPointsOf(entry).given !== undefined)
+    return { gap: `${NO_HAND_IN} In the course file, ${ENTER_ZERO} ${ENTER_WITHDRAWN}` };
+  const outcome = missingOutcome(assignment, { ...sheet, ...entry });
+  if (outcome.kind === 'confirmed') return { note: outcome.note };
+  if (outcome.kind === 'listed') {
+    const { missingAt } = outcome;
+    const gap = [NO_HAND_IN, aboutDownload(missingAt), ...(entry.isNewcomer ? [NEWCOMER] : [])].join(' ');
+    return { gap, listed: { key: entry.key, missingAt } };
   }
-  const end = endOfLastDay(assignment, settings) ?? -Infinity;
-  if (Date.now() <= end) return { gap: `No hand-in was found. ${fetchAgain(end, assignment)}`, isWaiting: true };
-  if (extension === undefined) {
-    const forAll = assignment.deadline === undefined ? '' : " 'missing: 0' gives 0 to all missing work.";
-    return { gap: `No hand-in was found. In the course file, ${ENTER_ZERO}${forAll} ${ENTER_WITHDRAWN}` };
-  }
-  const gap =
-    `No hand-in was found, but the student has an extension until ${timeText(extension, assignment.zone)}. ` +
-    `Fetch the work again after its late days, and grade it. If there is none, ${ENTER_ZERO}`;
-  return { gap };
+  const gap = `${NO_HAND_IN} ${outcome.toDo}`;
+  if (outcome.kind === 'waiting') return { gap, isWaiting: true };
+  if (outcome.kind === 'conflict') return { gap, isConflict: true };
+  return { gap: `${gap} If you know that there is no work, ${ENTER_ZERO} ${ENTER_WITHDRAWN}` };
 }
 
 function outcomeOf(sheet: Sheet, entry: SheetEntry, { left, laterTotal }: Budget): Outcome {

@@ -4,7 +4,7 @@ import { visibleText } from '#kit/visible-text';
 import type { Student } from '#teach/class/downloads/student';
 import { type Assignment, columnOf } from '#teach/course/course';
 import { suggest } from '#teach/course/setting';
-import { chooseColumn, isExcusedIn } from '#teach/gradebook/grade-column';
+import { chooseColumn, gradeIn, isExcusedIn } from '#teach/gradebook/grade-column';
 import { Gradebook, type WrittenGradebook } from '#teach/gradebook/gradebook';
 import type { Roster } from '#teach/gradebook/roster';
 
@@ -33,18 +33,19 @@ export function chosenColumns(assignments: readonly Assignment[], choices: reado
   return chosen;
 }
 
-/** The term's roster is newer than those of `class`. So its marks count if it has a column for the assignment. */
-export function excuseMarks(
+/** The term's roster is newer than those of `class`. So its cells count if it has a column for the assignment. */
+export function gradebookCells(
   roster: Roster | undefined,
   chosen: ChosenColumns,
   { excuses }: MatchedPeople,
-): TermFacts['isExcused'] {
+): TermFacts['cellOf'] {
   return (assignment, person) => {
     const { name } = assignment;
     const isExport = roster !== undefined && roster.format !== 'plain';
     const column = isExport ? chooseColumn(roster.format, roster, chosen.get(name) ?? columnOf(assignment)) : undefined;
-    if (column?.index !== undefined && person.listed !== undefined) return isExcusedIn(column, person.listed);
-    return excuses.some((each) => each.person === person && each.folder.assignment.name === name);
+    if (column?.index !== undefined && person.listed !== undefined)
+      return { isExcused: isExcusedIn(roster!, column, person.listed), ...gradeIn(column, person.listed) };
+    return { isExcused: excuses.some((each) => each.person === person && each.folder.assignment.name === name) };
   };
 }
 

@@ -2,8 +2,9 @@
 import { EXIT } from '#cli/exit-codes';
 import { nameWithId } from '#teach/class/describe';
 import { gradeOf } from '#teach/class/personal-grades';
-import { type Problem, type ProblemGroup, TO_CHECK } from '#teach/class/problems';
-import { howToConfirm } from '#teach/course/confirmations';
+import { CONFLICTS, type Problem, type ProblemGroup, TO_CHECK, TO_CONFIRM } from '#teach/class/problems';
+import { draftRemarks } from '#teach/class/summary';
+import { howToConfirm, howToConfirmMissing } from '#teach/course/confirmations';
 
 import { type CellRecord, isGap, testedWork, testsAndSeeds, trialWarning } from './cell-record';
 import type { GradedFolder } from './read-folders';
@@ -25,7 +26,7 @@ export function termProblems(table: TermTable, folders: readonly GradedFolder[])
     );
   const conflicts = reasonsIn(table, ({ state, toDo }) => (state === 'excused' ? toDo : undefined));
   const gaps = reasonsIn(table, (cell) =>
-    isGap(cell) && (cell.doubt ?? cell.wait) === undefined ? cell.toDo : undefined,
+    isGap(cell) && (cell.doubt ?? cell.wait ?? cell.listed ?? cell.isConflict) === undefined ? cell.toDo : undefined,
   );
   return [
     { title: 'Not matched: give a --roster that says who they are', problems: unmatched },
@@ -33,19 +34,22 @@ export function termProblems(table: TermTable, folders: readonly GradedFolder[])
     { title: 'The course file: correct or complete it', problems: [...courseProblems, ...conflicts] },
     { title: 'No score: settle these', problems: gaps },
     { title: TO_CHECK, problems: reasonsIn(table, ({ doubt, toDo }) => doubt && toDo) },
+    { title: CONFLICTS, problems: reasonsIn(table, ({ isConflict, toDo }) => isConflict && toDo) },
+    { title: TO_CONFIRM, problems: reasonsIn(table, ({ listed, toDo }) => listed && toDo) },
     { title: 'Not final: later work can count', problems: reasonsIn(table, ({ wait }) => wait) },
   ]
     .filter(({ problems }) => problems.length > 0)
     .map((group) => ({ ...group, exitCode: EXIT.failed }));
 }
 
-/** The setting that confirms the listed scores, for each assignment that has some. */
+/** The settings that confirm the listed scores and the missing work, for each assignment that has some. */
 export function confirmationLines({ rows, columns }: TermTable): string[] {
   return columns.flatMap(({ assignment }, i) => {
     const cells = rows.map((row) => row.cells[i]!);
     const listed = new Set(cells.filter(isGap).map(({ doubt }) => doubt?.key));
     const scores = cells.flatMap(({ doubt }) => (doubt !== undefined && listed.has(doubt.key) ? doubt : []));
-    return howToConfirm(scores, assignment);
+    const missing = cells.flatMap((cell) => cell.listed ?? []);
+    return [...howToConfirm(scores, assignment), ...howToConfirmMissing(missing, assignment)];
   });
 }
 
@@ -85,14 +89,19 @@ export function gradingRemarks({ rows, columns }: TermTable): string[] {
   });
 }
 
-/** Says who has left the roster, and which folders show scores that the course file no longer gives. */
-export function termRemarks({ rows }: TermTable): string[] {
+/** Says who has left the roster, whose work is a draft, and which folders show scores that the course file no longer gives. */
+export function termRemarks({ rows, columns }: TermTable): string[] {
+  const drafts = columns.flatMap(({ assignment }, i) => {
+    const authors = rows.filter(({ cells }) => testedWork(cells[i]!)?.row.isDraft === true);
+    return authors.map((author) => `${nameWithId(author)} in ${assignment.name}`);
+  });
   const left = rows.filter(({ person }) => person.hasLeft === true);
   const paths = rows.flatMap((row) =>
     row.cells.flatMap((cell) => (isOutdated(cell, row) ? cell.reading!.folder.path : [])),
   );
   const folders = [...new Set(paths)].join(', ');
   return [
+    ...draftRemarks(drafts),
     ...(left.length === 0 ? [] : [`Withdrawn, because they are no longer on the roster: ${namesOf(left)}.`]),
     ...(paths.length === 0
       ? []

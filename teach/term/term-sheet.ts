@@ -1,9 +1,10 @@
 /** Collects the hand-ins and the settings of one assignment for each person of the term. */
 import { groupsOf } from '#teach/class/downloads/findings';
 import type { Identity } from '#teach/class/downloads/student';
+import type { ExpectedWork } from '#teach/class/results';
 import type { Assignment, CourseProblem } from '#teach/course/course';
 import { knownGroup } from '#teach/course/group-members';
-import { type KnownRow, matchConfirmations, matchSettings } from '#teach/course/match-settings';
+import { type KnownRow, matchConfirmations, matchMissing, matchSettings } from '#teach/course/match-settings';
 import { checkedMaximum } from '#teach/course/work-score';
 
 import { type Reading, readingOf, testsAndSeeds } from './cell-record';
@@ -18,19 +19,17 @@ export interface TermFacts {
   readonly matched: MatchedPeople;
   readonly known: ReadonlyMap<TermPerson, KnownRow>;
   readonly withdrawn: ReadonlySet<TermPerson>;
-  /** Whether the gradebook marks a person as excused. */
-  readonly isExcused: (assignment: Assignment, person: TermPerson) => boolean;
+  /** What the gradebook has for a person. It has no key `grade` if only the roster of `class` can tell. */
+  readonly cellOf: (assignment: Assignment, person: TermPerson) => ExpectedWork & { readonly isExcused: boolean };
 }
 
 export interface MatchedSheet extends Sheet {
-  /** The highest score; missing if there are no results. */
-  readonly possible?: number;
   readonly problems: readonly CourseProblem[];
 }
 
 /** @throws UsageError for an entry of the course file that cannot apply to the results */
 export function sheetOf(assignment: Assignment, facts: TermFacts): MatchedSheet {
-  const { folders, matched, known, withdrawn, isExcused } = facts;
+  const { folders, matched, known, withdrawn, cellOf } = facts;
   const own = folders.filter((folder) => folder.assignment === assignment);
   const owned = matched.rows.filter(({ folder }) => folder.assignment === assignment);
   const handIns = new Map(matched.people.map((each) => [each, owned.filter(({ owners }) => owners.includes(each))]));
@@ -46,17 +45,27 @@ export function sheetOf(assignment: Assignment, facts: TermFacts): MatchedSheet 
   const rows = subjects.map(({ row }) => row);
   const { settings, problems } = matchSettings(assignment, rows);
   const confirmed = matchConfirmations(assignment.confirmations ?? [], rows);
+  const confirmedMissing = matchMissing(assignment, rows);
   const entries = new Map<TermPerson, SheetEntry>();
-  for (const [i, { people }] of subjects.entries())
+  for (const [i, { row, people }] of subjects.entries())
     for (const [member, person] of people.entries()) {
-      const { byHand, excuse = isExcused(assignment, person) ? {} : undefined } = settings[i]!.personal?.[member] ?? {};
-      const personal = { byHand, excuse, isWithdrawn: withdrawn.has(person) };
-      const missing = matched.missing.find(({ folder, owners }) => own.includes(folder) && owners.includes(person));
-      const expected = { ...missing?.row.expected, ...(person.listed?.repository && { hasRepository: true as const }) };
-      entries.set(person, { handIns: handIns.get(person)!, settings: settings[i]!, personal, expected });
+      const { isExcused, ...cell } = cellOf(assignment, person);
+      const { byHand, excuse = isExcused ? {} : undefined } = settings[i]!.personal?.[member] ?? {};
+      const missing = matched.missing.filter(({ folder, owners }) => own.includes(folder) && owners.includes(person));
+      const stored = missing.reduce<ExpectedWork>((all, each) => ({ ...all, ...each.row.expected }), {});
+      entries.set(person, {
+        // `class` knows its own keys, so a confirmation with one of them is valid for both commands.
+        key: missing[0]?.row.key ?? row.key,
+        handIns: handIns.get(person)!,
+        settings: settings[i]!,
+        personal: { byHand, excuse, isWithdrawn: withdrawn.has(person) },
+        expected: { ...stored, ...cell, ...(person.listed?.repository && { hasRepository: true }) },
+        confirmedAt: confirmedMissing.get(row.key),
+        isNewcomer: missing.length === 0 && own.some(({ results }) => results.submissions.some(wasOnRoster)),
+      });
     }
   const hasAmbiguous =
-    owned.some(({ row }) => row.state === 'ambiguous') ||
+    owned.some(({ row }) => row.state === 'ambiguous' && row.people?.length !== 0) ||
     own.some(({ results }) => results.account.some(({ use }) => use === 'ambiguous'));
   const isExam = assignment.parts.length === 0;
   const tests = isExam ? [] : own.find(({ outdated }) => outdated === undefined)?.results.tests;
@@ -69,11 +78,15 @@ export function sheetOf(assignment: Assignment, facts: TermFacts): MatchedSheet 
     usual: usualReading([...entries.values()]),
     isGraded: isExam || own.length > 0,
     possible: tests && checkedMaximum(assignment, tests),
-    fetchedAt: Math.min(...own.map(({ fetchedAt }) => fetchedAt)),
+    readAt: Math.min(...own.map(({ readAt }) => readAt)),
     hasUnusedEntries: problems.length > 0,
     hasUnmatched: hasAmbiguous || owned.some((handIn) => isUnmatched(handIn, withdrawn)),
     hasStrays: hasAmbiguous || owned.some(({ owners }) => owners.some(({ problem }) => problem)),
   };
+}
+
+function wasOnRoster({ people = [] }: OwnedRow['row']): boolean {
+  return people.length > 0;
 }
 
 /** Whether neither the roster of `class` nor that of `term` says who has handed in this work. */

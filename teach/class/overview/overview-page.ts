@@ -4,7 +4,7 @@ import { quantity } from '#kit/quantity';
 import type { SubmissionChange } from '#teach/class/changes';
 import { aboutLoadError } from '#teach/class/failure-words';
 import { fromStored } from '#teach/class/jobs/class-options';
-import { type Problem, problemGroups } from '#teach/class/problems';
+import { type Problem, type ProblemGroup, problemGroups, showsReason } from '#teach/class/problems';
 import type { ClassResults, SubmissionOrigin } from '#teach/class/results';
 import type { SimilarPair, SkippedFile } from '#teach/class/similarity/find-similar';
 
@@ -98,7 +98,11 @@ function median(values: readonly number[]): number {
 function attentionSection({ submissions, account, courseProblems }: ClassResults): string | undefined {
   const groups = [...problemGroups(submissions, account, courseProblems), ...partlyLoadedGroup(submissions)];
   const lists = groups.map(
-    ({ title, problems }) => `<h3>${text(title)} (${problems.length})</h3>
+    ({
+      title,
+      advice,
+      problems,
+    }) => `<h3>${text(title)} (${problems.length})</h3>${advice ? `<p>${text(advice)}</p>` : ''}
 <ul class="reasons">
 ${problems.map(problemItem).join('\n')}
 </ul>`,
@@ -107,7 +111,7 @@ ${problems.map(problemItem).join('\n')}
 }
 
 /** A load error in one part leaves the points of the others. That score is not withheld, but it deserves a look. */
-function partlyLoadedGroup(submissions: ClassResults['submissions']): { title: string; problems: Problem[] }[] {
+function partlyLoadedGroup(submissions: ClassResults['submissions']): Omit<ProblemGroup, 'exitCode'>[] {
   const problems = submissions.flatMap((row) => {
     const reason = row.earned > 0 ? aboutLoadError(row) : undefined;
     return reason === undefined ? [] : { subject: row.name, reason, row };
@@ -115,9 +119,10 @@ function partlyLoadedGroup(submissions: ClassResults['submissions']): { title: s
   return problems.length === 0 ? [] : [{ title: 'A part does not load', problems }];
 }
 
-function problemItem({ subject, reason, row }: Problem): string {
+function problemItem(problem: Problem): string {
+  const { subject, reason, row } = problem;
   if (row === undefined) return `<li><code>${nameMarkup(subject)}</code> ${text(reason)}</li>`;
-  const about = row.state === 'missing' ? '' : ` ${text(reason)} <code>${text(row.source)}</code>`;
+  const about = showsReason(problem) ? ` ${text(reason)} <code>${text(row.source)}</code>` : '';
   return `<li><strong>${studentLink({ ...row, name: subject })}</strong>${about}</li>`;
 }
 

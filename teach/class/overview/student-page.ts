@@ -49,7 +49,7 @@ ${filesSection(submission)}
 
 function gradeWords(submission: SubmissionResult, { possible, possibleScore }: ClassResults): string {
   const { state, earned, score, isWithheld } = submission;
-  if (state !== 'graded') return score === undefined ? 'No grade' : `Score ${score} of ${possibleScore}`;
+  if (state !== 'graded') return score === undefined || isWithheld ? 'No grade' : `Score ${score} of ${possibleScore}`;
   const scoreWords = score === undefined ? undefined : `score ${score} of ${possibleScore}`;
   const words = [`${earned} of ${possible} points`, scoreWords, latenessWords(submission)];
   return [...words, isWithheld && 'not confirmed'].filter((each) => each !== undefined).join('; ');

@@ -31,10 +31,11 @@ function assignmentRules(assignment: Assignment): RowRules {
     assignment;
   // Only `term` uses the late budget and `out-of`. The row's own settings say what the entries of students mean for it.
   // A confirmation changes no score, so each run applies it to the kept rows, too.
-  const { lateBudget, outOf, students, confirmations, withdrawn, labs, tests, place, ...perRun } = rest;
+  const { lateBudget, outOf, students, confirmations, confirmedMissing, withdrawn, labs, tests, place, ...perRun } =
+    rest;
   // The folder stores the options of the grade once for all rows, and no row without a hand-in is kept.
   // Each run writes the file for the gradebook again.
-  const { gradeOptions, optionPlaces, isMissingZero, fetched, column, ...others } = perRun;
+  const { gradeOptions, optionPlaces, column, ...others } = perRun;
   others satisfies NoOthers;
   const { guesses, help, algorithmHints, ...otherHelp } = new Course(helpSettings).gradeSettings;
   otherHelp satisfies NoOthers;

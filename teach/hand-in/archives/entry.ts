@@ -7,8 +7,6 @@ export interface ArchiveEntry {
   readonly names: readonly string[];
   readonly kind: 'file' | 'folder' | 'link' | 'submodule';
   readonly size: number;
-  /** The date that the archive gives the entry. A zip file often has no time zone, so it is read as local time. */
-  readonly modified?: Date;
   /**
    * @param lengthMin the caller needs only this many bytes of the beginning, so the rest may be missing
    * @throws Unreadable

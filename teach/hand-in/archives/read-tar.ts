@@ -100,7 +100,7 @@ class EntryReader {
     }
   }
 
-  private open({ path, size, type, linkpath, mtime }: EntryData): OpenEntry | undefined {
+  private open({ path, size, type, linkpath }: EntryData): OpenEntry | undefined {
     if (this.packages.isRepeated(path)) {
       this.options.skip();
       return undefined;
@@ -108,7 +108,7 @@ class EntryReader {
     const names = namesOf(path);
     const isWanted = size <= this.options.fileBytesMax && !names.includes('node_modules');
     const content = new TarContent(isWanted);
-    const entry = withoutPackages({ names, kind: KINDS[type] ?? 'link', size, modified: mtime, read: content.read });
+    const entry = withoutPackages({ names, kind: KINDS[type] ?? 'link', size, read: content.read });
     const original = type === 'Link' && isWanted ? namesOf(linkpath ?? '') : undefined;
     return { entry, content, original };
   }

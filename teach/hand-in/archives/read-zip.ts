@@ -63,7 +63,6 @@ export async function readZip(source: StoredBytes, options: ZipOptions): Promise
         names: namesOf(paths[i]!),
         kind: kindOf(entry, paths[i]!),
         size: entry.uncompressedSize,
-        modified: entry.getLastModDate(),
         read: (lengthMin) =>
           contentOf({ zip, entry, source }, options.bytes, lengthMin).catch((error: unknown) => {
             throw damaged(error);

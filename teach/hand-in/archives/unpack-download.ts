@@ -6,7 +6,6 @@ import {
   openSync,
   readFileSync,
   statSync,
-  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -50,7 +49,7 @@ export async function unpackDownload(
   allowances: DownloadAllowances,
 ): Promise<readonly FileAccount[]> {
   const descriptor = openSync(archive, 'r');
-  const target = new UnpackedDownload(folder, allowances, fstatSync(descriptor).mtime);
+  const target = new UnpackedDownload(folder, allowances);
   try {
     const source = inFile(descriptor, { offset: 0, size: fstatSync(descriptor).size });
     const start = source.slice(0, SIGNATURE_BYTES);
@@ -101,8 +100,6 @@ class UnpackedDownload {
   constructor(
     private readonly folder: string,
     readonly allowances: DownloadAllowances,
-    /** The date of the archive itself. */
-    private readonly modified: Date,
   ) {}
 
   /** Reads the original of a hard link. Its copy takes space, too. */
@@ -149,8 +146,5 @@ class UnpackedDownload {
     if (!existsSync(file)) writeFileSync(file, bytes);
     else if (!readFileSync(file).equals(bytes))
       throw new Unreadable('The archive has another file with this name. Only the first one was unpacked.');
-    // A copy renews the date of the archive, but not those of its entries. `fetchTimeOf` needs the earlier one.
-    const date = entry.modified !== undefined && entry.modified < this.modified ? entry.modified : this.modified;
-    utimesSync(file, date, date);
   }
 }

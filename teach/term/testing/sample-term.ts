@@ -12,15 +12,18 @@ import { ClassFolder } from '#teach/class/class-folder';
 import { gradeClass } from '#teach/class/grade-class';
 import type { GradeJob, JobEnd, JobQueue } from '#teach/class/jobs/job';
 import { readClass } from '#teach/class/read-class';
+import { hasClassResults } from '#teach/class/read-results';
 import type { ClassResults } from '#teach/class/results';
+import { gradeSummary } from '#teach/class/summary';
 import { type TermFlags, define, term } from '#teach/commands/term';
 import { withMissingScores, withScores } from '#teach/course/class-scores';
-import { withConfirmations } from '#teach/course/confirmations';
+import { confirmationLines, withConfirmations } from '#teach/course/confirmations';
 import { optionsToGrade, partsToGrade, readAssignment } from '#teach/course/course-options';
 import { writeGradebook } from '#teach/gradebook/class-gradebook';
 import { readRoster } from '#teach/gradebook/roster';
 import { standardFiles } from '#teach/hand-in/part-files';
 import { type Files, SampleFolder, work } from '#teach/hand-in/testing/sample-hand-ins';
+import { readSavedClass } from '#teach/stored/read-saved-class';
 
 /** A solution of lab1 and lab2a. It fails the tests whose ids begin with `fails`. */
 export function solution(home: string, fails = 'nothing'): Files {
@@ -46,6 +49,8 @@ export interface Upload {
 export class SampleTerm extends SampleFolder {
   /** The number of grades that the queue has been asked for. */
   jobs = 0;
+  /** What the last run of `class` has printed. */
+  lastClass = { output: '', exitCode: 0 };
 
   /** Writes a download from Gradescope, and grades it. */
   gradeUploads(assignment: string, uploads: readonly Upload[]): Promise<ClassResults> {
@@ -74,6 +79,7 @@ export class SampleTerm extends SampleFolder {
     const found = await readClass([join(this.path, download)], { selection, assignment, roster });
     const folder = new ClassFolder(join(this.path, 'grades', out));
     folder.writeGrade = () => {};
+    const stored = hasClassResults(folder.path) ? readSavedClass(folder.path).results.submissions : [];
     const graded = await gradeClass(found, {
       selection,
       folder,
@@ -83,9 +89,11 @@ export class SampleTerm extends SampleFolder {
       finished() {},
     });
     const scored = withScores(graded, found, assignment, EDITION);
-    const results = withConfirmations(withMissingScores(scored, found, assignment, folder.stagedRun().times), found);
+    const results = withMissingScores(withConfirmations(scored, found), found, assignment, stored);
     folder.writeClass(results);
-    writeGradebook({ lines: [], exitCode: 0 }, found, results, folder.path);
+    const { lines, exitCode } = writeGradebook(gradeSummary(results, 'index.html'), found, results, folder.path);
+    const output = [...lines, ...confirmationLines(results, assignment)].join(' ').replace(/\s+/g, ' ');
+    this.lastClass = { output, exitCode };
     return results;
   }
 
@@ -129,11 +137,11 @@ export class SampleTerm extends SampleFolder {
     }
   }
 
-  /** Pastes the settings that `term` has printed into the course file. */
+  /** Pastes the settings that `class` or `term` has printed into the course file. */
   confirm(output: string): void {
     const course = parseYaml(this.text('course.yml')) as { assignments: Record<string, object> };
-    for (const [, name, setting] of output.matchAll(/assignment (\w+), and repeat the command: (confirm: \{.*?\})/g))
-      Object.assign(course.assignments[name!]!, parseYaml(setting!));
+    const settings = output.matchAll(/assignment (\w+), and repeat the command: (confirm(?:-missing)?: \{.*?\})/g);
+    for (const [, name, setting] of settings) Object.assign(course.assignments[name!]!, parseYaml(setting!));
     this.write({ 'course.yml': stringify(course) });
   }
 
