@@ -24,19 +24,21 @@ test("the course's assume applies only to the assignments that build on these pa
   expect(all.map((each) => optionsToGrade(each, {}).assume)).toEqual([undefined, undefined, LAB2A, undefined]);
 });
 
-test("an assignment can keep the gaps that the course's missing: 0 would fill", () => {
-  const due = 'parts: lab1, deadline: 2027-03-01 23:59';
-  const all = courseWith('missing: 0', due, `${due}, missing: gap`);
-  expect(all.map(({ isMissingZero }) => isMissingZero)).toEqual([true, false]);
+test('the settings missing and fetched are accepted, and a warning names each', () => {
+  const warnings: string[] = [];
+  const text = 'timezone: UTC\nmissing: 0\nassignments:\n  a: { parts: lab1, missing: gap, fetched: 2027-03-05 09:00 }';
+  parseCourse(text, 'course.yml', (warning) => warnings.push(warning));
+  expect(warnings.map((warning) => warning.split('. ')[0])).toEqual(
+    ['2: missing', '4: missing', '4: fetched'].map((place) => `course.yml:${place}: this setting has no effect`),
+  );
 });
 
 test.each([
   ['seeds: 0', 'parts: lab1', "course.yml:2: seeds: expected a whole number above 0, found '0'"],
   ['seed-base: 500,000', 'parts: lab1', 'course.yml:2: seed-base: expected a whole number such as 500000'],
   ['assume: [lab2a]', 'parts: lab1', 'course.yml:2: assume: no assignment builds on these parts'],
-  ['missing: 0', 'parts: lab1', 'course.yml:2: missing: this has no effect without a deadline'],
-  ['', 'parts: lab1, missing: 0', 'course.yml:4: missing: this has no effect without a deadline'],
-  ['missing: 5', 'parts: lab1, deadline: 2027-03-01 23:59', "missing: unknown value '5'"],
+  ['', 'parts: lab1, confirm-missing: {}', 'course.yml:4: confirm-missing: this has no effect without a deadline'],
+  ['', 'parts: lab1, deadline: 2026-03-01 23:59, confirm-missing: { ada: 0 }', "'ada' is not a valid date and time"],
   ['', 'parts: lab2b, assume: lab2aa', 'assume: lab2aa shares its folder with other parts. Write lab2a.'],
   ['', 'parts: lab2ab, assume: lab2a', 'assume: the assignment grades code in lab2a'],
   ['', 'parts: lab2b, assume: lab9', "assume: unknown part 'lab9'"],

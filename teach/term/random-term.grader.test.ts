@@ -26,6 +26,8 @@ const decision = fc.constantFrom<Decision>(
   { score: 0 },
   { excusedIn: 'course file' },
   { excusedIn: 'gradebook' },
+  { inGradebook: 0 },
+  { inGradebook: 7 },
 );
 const handIn = fc.record({ kind: fc.constant('hand in'), assignment, name, work });
 const wait = fc.record({ kind: fc.constant('wait'), days: fc.integer({ min: 1, max: 3 }) });
@@ -92,19 +94,22 @@ function checkAtEnd(played: PlayedTerm): void {
   if (!ASSIGNMENTS.every((each) => PEOPLE.some((person) => model.uploadsOf(each, person).length > 0))) return;
   const run = confirmAll(played);
   for (const person of enrolled) {
-    const cells = model.cells(person);
+    const cells = model.cells(person, true);
     const counting = cells.filter((cell) => cell !== 'EX');
     const total =
       counting.length === 0 || counting.includes('') ? '' : `${counting.reduce((sum, cell) => sum + +cell, 0)}`;
     const found = [...ASSIGNMENTS, 'total', 'total out of'].map((column) => fieldOf(run, person, column));
     assert.deepEqual(found, [...cells, total, `${counting.length * POSSIBLE || ''}`], person);
   }
-  const hasGap = enrolled.some((person) => model.cells(person).includes(''));
+  const hasGap = enrolled.some((person) => model.cells(person, true).includes(''));
   assert.equal(run.exitCode, hasGap ? 1 : 0);
   checkFiles(played);
 }
 
-/** The doubtful scores are exactly the zeros on work, and those with other seeds. None is in a file to import. */
+/**
+ * The doubtful scores are exactly the zeros on work, and those with other seeds. The list of missing work is that of the
+ * model. None of these is in a file to import.
+ */
 function confirmAll(played: PlayedTerm): ReturnType<PlayedTerm['term']> {
   const { model } = played;
   const first = played.term(LINE);
@@ -125,7 +130,9 @@ function confirmAll(played: PlayedTerm): ReturnType<PlayedTerm['term']> {
     const isWaiting = PEOPLE.some((person) => reasonOf(person).includes('Settle the earlier'));
     if (!isWaiting) assert.deepEqual([listed, mixed.length > 0], [expected, isMixed], first.output);
     assert.ok(listed.length === 0 || first.exitCode === 1);
-    assert.ok(importedIn(played, each).every(([person]) => !listed.includes(person as Name)));
+    const missing = PEOPLE.filter((person) => reasonOf(person).includes('The download must be complete'));
+    assert.deepEqual(missing, PEOPLE.filter((person) => model.isListed(each, person)), first.output);
+    assert.ok(importedIn(played, each).every(([person]) => ![...listed, ...missing].includes(person as Name)));
   }
   // A score that depends on the late budget is listed only when the earlier assignment is confirmed.
   played.confirm(first.output);
@@ -144,8 +151,8 @@ function importedIn(played: PlayedTerm, assignment: string): string[][] {
 function checkFiles(played: PlayedTerm): void {
   const { model, path } = played;
   for (const [i, each] of ASSIGNMENTS.entries()) {
-    const graded = PEOPLE.filter((person) => !model.withdrawn.has(person) && /\d/.test(model.cells(person)[i]!));
-    const expected = graded.map((person) => `${person} ${model.cells(person)[i]}`);
+    const graded = PEOPLE.filter((person) => !model.withdrawn.has(person) && /\d/.test(model.cells(person, true)[i]!));
+    const expected = graded.map((person) => `${person} ${model.cells(person, true)[i]}`);
     assert.deepEqual(
       importedIn(played, each).map((row) => row.join(' ')),
       expected,

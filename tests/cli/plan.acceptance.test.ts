@@ -48,7 +48,7 @@ test('the example prints what its page shows, and its deadlines follow daylight 
     lab3c: '2027-04-18T21:59:59.999Z',
   });
   for (const assignment of assignments()) {
-    expect(assignment).toMatchObject({ isMissingZero: true, late: { freeDays: 1, penaltyPercent: 10, lastDay: 3 } });
+    expect(assignment).toMatchObject({ late: { freeDays: 1, penaltyPercent: 10, lastDay: 3 } });
     expect(gradescopePolicy(assignment).deadline).toBe(assignment.deadline);
   }
 });

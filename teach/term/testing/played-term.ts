@@ -120,7 +120,10 @@ export class PlayedTerm extends SampleTerm {
     const columns = ASSIGNMENTS.map((name, i) => `TypeKV ${name} [Total Pts: ${POSSIBLE} Score] |${i + 1}`);
     const rows = PEOPLE.map((name) => [
       ...[name, '', name, authorFor(name) === 'ada' ? 'red' : ''],
-      ...ASSIGNMENTS.map((each) => (this.model.decision(each, name).excusedIn === 'gradebook' ? 'Exempt' : '')),
+      ...ASSIGNMENTS.map((each) => {
+ const { excusedIn, inGradebook = '' } = this.model.decision(each, name);
+ return excusedIn === 'gradebook' ? 'Exempt' : inGradebook;
+}),
     ]);
     return [['Last Name', 'First Name', 'Username', 'group', ...columns], ...rows].join('\n');
   }

@@ -23,6 +23,8 @@ export interface Upload {
 export interface Decision {
   readonly extensionDays?: number;
   readonly excusedIn?: 'course file' | 'gradebook';
+  /** A grade that the instructor has typed into the gradebook. */
+  readonly inGradebook?: 0 | 7;
   readonly add?: number;
   readonly score?: 0;
 }
@@ -50,15 +52,18 @@ export class TermModel {
     return this.uploads.get(`${assignment} ${authorFor(name)}`) ?? [];
   }
 
-  /** The cells of a person: a score, `EX`, or an empty text if they have handed in nothing. */
-  cells(name: Name): string[] {
+  /**
+   * The cells of a person: a score, `EX`, or an empty text if they have handed in nothing.
+   * @param isConfirmed whether the last days are over, and the instructor has confirmed the lists of missing work
+   */
+  cells(name: Name, isConfirmed = false): string[] {
     let budget = this.budgetDays;
     return ASSIGNMENTS.map((assignment) => {
       const { excusedIn, add = 0, score } = this.decision(assignment, name);
       if (excusedIn !== undefined) return 'EX';
       if (score !== undefined) return '0';
       const work = this.countingWork(assignment, name);
-      if (work === undefined) return '';
+      if (work === undefined) return isConfirmed && this.isListed(assignment, name) ? String(Math.max(0, add)) : '';
       const paid = work.points === 0 ? 0 : Math.min(work.daysLate, budget);
       budget -= paid;
       const penalty = (work.points * (work.daysLate - paid)) / 10;
@@ -71,6 +76,13 @@ export class TermModel {
     const { excusedIn, score } = this.decision(assignment, name);
     if (this.withdrawn.has(name) || excusedIn !== undefined || score !== undefined) return false;
     return this.countingWork(assignment, name)?.points === 0;
+  }
+
+  /** Whether a person is on the list of missing work after the last day. Another grade in the gradebook is a conflict. */
+  isListed(assignment: AssignmentName, name: Name): boolean {
+    const { excusedIn, score, inGradebook = 0 } = this.decision(assignment, name);
+    if (this.withdrawn.has(name) || excusedIn !== undefined || score !== undefined) return false;
+    return this.uploadsOf(assignment, name).length === 0 && inGradebook === 0;
   }
 
   /** The last upload until the end of the late days. A group has the longest extension of its members. */
