@@ -163,15 +163,18 @@ describe('a confirmation', () => {
 });
 
 describe('the gradebook', () => {
-  test.each(['8.50', 'Needs Grading', 'B+'])('with %s is a conflict, which only a score by hand settles', async (cell) => {
-    sample.write(canvas(cell));
-    course(CONFIRMED);
-    await expectNotListed(`The gradebook has "${cell}"`);
-    expect(sample.lastClass.exitCode).toBe(1);
-    course('students: { cy: { score: 17, reason: By mail } }');
-    const { grades, term } = await run();
-    expect([grades, sample.lastClass.exitCode, term.exitCode]).toEqual([both('8.5'), 0, 0]);
-  });
+  test.each(['8.50', 'Needs Grading', 'B+'])(
+    'with %s is a conflict, which only a score by hand settles',
+    async (cell) => {
+      sample.write(canvas(cell));
+      course(CONFIRMED);
+      await expectNotListed(`The gradebook has "${cell}"`);
+      expect(sample.lastClass.exitCode).toBe(1);
+      course('students: { cy: { score: 17, reason: By mail } }');
+      const { grades, term } = await run();
+      expect([grades, sample.lastClass.exitCode, term.exitCode]).toEqual([both('8.5'), 0, 0]);
+    },
+  );
 
   test.each([
     ['0.00', '{}', '0'],
@@ -256,9 +259,11 @@ describe("Canvas's test student", () => {
     sample.write(roster);
     const { term, settings } = await run('b');
     expect([sample.lastClass.exitCode, settings]).toEqual([0, both(CONFIRMED)]);
-    expect(sample.lastClass.output).toContain("test student: studenttest (999)");
+    expect(sample.lastClass.output).toContain('test student: studenttest (999)');
     expect(term.cells('a')).toEqual(['ada,20', 'bob,20', 'cy,']);
-    expect(sample.text('grades/a/import-canvas.csv') + sample.text('term/import/a/import-canvas.csv')).not.toMatch('999');
+    expect(sample.text('grades/a/import-canvas.csv') + sample.text('term/import/a/import-canvas.csv')).not.toMatch(
+      '999',
+    );
   });
 
   test('gets no grade without a roster, or from a folder that has it as an author', async () => {

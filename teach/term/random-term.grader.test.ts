@@ -131,7 +131,11 @@ function confirmAll(played: PlayedTerm): ReturnType<PlayedTerm['term']> {
     if (!isWaiting) assert.deepEqual([listed, mixed.length > 0], [expected, isMixed], first.output);
     assert.ok(listed.length === 0 || first.exitCode === 1);
     const missing = PEOPLE.filter((person) => reasonOf(person).includes('The download must be complete'));
-    assert.deepEqual(missing, PEOPLE.filter((person) => model.isListed(each, person)), first.output);
+    assert.deepEqual(
+      missing,
+      PEOPLE.filter((person) => model.isListed(each, person)),
+      first.output,
+    );
     assert.ok(importedIn(played, each).every(([person]) => ![...listed, ...missing].includes(person as Name)));
   }
   // A score that depends on the late budget is listed only when the earlier assignment is confirmed.

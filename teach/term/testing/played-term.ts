@@ -121,9 +121,9 @@ export class PlayedTerm extends SampleTerm {
     const rows = PEOPLE.map((name) => [
       ...[name, '', name, authorFor(name) === 'ada' ? 'red' : ''],
       ...ASSIGNMENTS.map((each) => {
- const { excusedIn, inGradebook = '' } = this.model.decision(each, name);
- return excusedIn === 'gradebook' ? 'Exempt' : inGradebook;
-}),
+        const { excusedIn, inGradebook = '' } = this.model.decision(each, name);
+        return excusedIn === 'gradebook' ? 'Exempt' : inGradebook;
+      }),
     ]);
     return [['Last Name', 'First Name', 'Username', 'group', ...columns], ...rows].join('\n');
   }
