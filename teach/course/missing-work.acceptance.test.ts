@@ -103,6 +103,12 @@ describe('the list', () => {
     expect([output, cells('a')[2]]).toEqual([expect.stringContaining('The work was read before 2027-03-12'), 'cy,']);
   });
 
+  test('of term has nobody whom the roster of class had with another id', async () => {
+    sample.write({ 'list.csv': 'name,id\nada,71\nbob,72\ncy,73' });
+    const { settings, term } = await run('a', 'list.csv');
+    expect([settings[1], term.output]).toEqual([undefined, expect.stringContaining('not matched with a roster')]);
+  });
+
   test('of a term without a roster has nobody beside a hand-in that class could not match', async () => {
     sample.write(solution('a/kv'));
     course(CONFIRMED);
@@ -235,8 +241,10 @@ describe("the platform's status", () => {
     ['Ungraded', undefined],
     ['Missing', CONFIRMED],
   ])("%s in Gradescope's scores gives the setting %s", async (status, setting) => {
-    sample.write({ 'scores.csv': `Name,SID,Status,Submission ID\nada,1,Graded,5\nbob,2,Graded,6\ncy,3,${status},` });
-    expect((await run('a', 'scores.csv')).settings).toEqual(both(setting));
+    sample.write({
+      'scores.csv': `Name,SID,Status,Submission ID\nada,ada,Graded,5\nbob,bob,Graded,6\ncy,cy,${status},`,
+    });
+    expect((await run('a', 'scores.csv')).settings).toEqual(both(setting?.replace('cy-3', 'cy')));
   });
 
   test.each(['Draft (not submitted)', 'Entwurf (nicht abgegeben) - Bewertet'])('%s is named', async (status) => {

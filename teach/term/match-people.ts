@@ -184,6 +184,10 @@ function marksOf(identities: readonly PersonFacts[]): Marks {
   };
 }
 
+export function haveOneName(one: TermPerson, other: TermPerson): boolean {
+  return share(marksOf(one.identities).names, marksOf(other.identities).names);
+}
+
 function share(some: readonly string[], others: readonly string[]): boolean {
   return some.some((each) => others.includes(each));
 }

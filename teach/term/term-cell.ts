@@ -43,6 +43,8 @@ export interface SheetEntry extends Pick<MissingFacts, 'confirmedAt'> {
   readonly expected: ExpectedWork;
   /** For a person without a hand-in: whether the roster of `class` did not have them. */
   readonly isNewcomer: boolean;
+  /** Whether that roster may have had them with other ids: it had their name for somebody who seems to have left. */
+  readonly hasOtherIds: boolean;
 }
 
 type Range = readonly [number, number];
@@ -159,7 +161,11 @@ function withoutHandIn(sheet: Sheet, entry: SheetEntry): Omit<Outcome, 'spent'> 
   const { assignment } = sheet;
   if (assignment.deadline === undefined || handPointsOf(entry).given !== undefined)
     return { gap: `${NO_HAND_IN} In the course file, ${ENTER_ZERO} ${ENTER_WITHDRAWN}` };
-  const outcome = missingOutcome(assignment, { ...sheet, ...entry });
+  const outcome = missingOutcome(assignment, {
+    ...sheet,
+    ...entry,
+    hasUnmatched: sheet.hasUnmatched || entry.hasOtherIds,
+  });
   if (outcome.kind === 'confirmed') return { note: outcome.note };
   if (outcome.kind === 'listed') {
     const { missingAt } = outcome;

@@ -8,7 +8,7 @@ import { type KnownRow, matchConfirmations, matchMissing, matchSettings } from '
 import { checkedMaximum } from '#teach/course/work-score';
 
 import { type Reading, readingOf, testsAndSeeds } from './cell-record';
-import type { MatchedPeople, OwnedRow, TermPerson } from './match-people';
+import { type MatchedPeople, type OwnedRow, type TermPerson, haveOneName } from './match-people';
 import type { GradedFolder } from './read-folders';
 import { namesInCourse } from './roster-entry';
 import type { Sheet, SheetEntry } from './term-cell';
@@ -46,6 +46,9 @@ export function sheetOf(assignment: Assignment, facts: TermFacts): MatchedSheet 
   const { settings, problems } = matchSettings(assignment, rows);
   const confirmed = matchConfirmations(assignment.confirmations ?? [], rows);
   const confirmedMissing = matchMissing(assignment, rows);
+  const leavers = [...owned, ...matched.missing.filter(({ folder }) => own.includes(folder))]
+    .flatMap(({ owners }) => owners)
+    .filter(({ hasLeft }) => hasLeft === true);
   const entries = new Map<TermPerson, SheetEntry>();
   for (const [i, { row, people }] of subjects.entries())
     for (const [member, person] of people.entries()) {
@@ -61,6 +64,7 @@ export function sheetOf(assignment: Assignment, facts: TermFacts): MatchedSheet 
         personal: { byHand, excuse, isWithdrawn: withdrawn.has(person) },
         expected: { ...stored, ...cell, ...(person.listed?.repository && { hasRepository: true }) },
         confirmedAt: confirmedMissing.get(row.key),
+        hasOtherIds: missing.length === 0 && leavers.some((leaver) => haveOneName(leaver, person)),
         isNewcomer: missing.length === 0 && own.some(({ results }) => results.submissions.some(wasOnRoster)),
       });
     }
