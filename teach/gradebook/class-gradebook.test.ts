@@ -14,7 +14,7 @@ test('a row gets the name and the ids of the roster, and a person without a hand
   const { known, missing } = rows(CANVAS, handedIn('amesada', { id: '101', platform: 'canvas' }));
   expect(known).toMatchObject([{ name: 'Ames, Ada', id: '101', email: 'ada@uni.example' }]);
   expect(known[0]!.identities.map(({ id }) => id)).toContain('00123');
-  expect(missing.map((person) => missingRow(person, 'key'))).toMatchObject([
+  expect(missing.map((person) => missingRow(person, 'key', {}))).toMatchObject([
     { id: '102', problem: { state: 'missing' } },
     { id: '103', problem: { state: 'missing' } },
   ]);

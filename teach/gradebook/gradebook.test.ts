@@ -43,7 +43,7 @@ test('the file for Canvas has one column with its own points, and no row without
     'Points Possible,,,,,10',
     '"Ames, Ada",101,00123,ada@uni.example,A,8.75',
   ]);
-  expect(text).toMatch(/import-canvas\.csv.*out of 10 points, scaled from 100.*excused: Chen, Cy/s);
+  expect(text).toMatch(/import-canvas\.csv.*out of 10 points, scaled from 100.*excused or not assigned: Chen, Cy/s);
 });
 
 test('a grade of 0 is written, and a replaced grade is reported', () => {

@@ -165,7 +165,7 @@ export class Gradebook {
     const remarks = [
       ...list('The import replaces another grade of', replaced),
       ...list(`Moodle imports no grade above the maximum of ${max}. Raise it, or enter these grades by hand`, tooHigh),
-      ...list('Left out, because they are excused or the work is not assigned to them', excused),
+      ...list('Left out, because they are excused or not assigned', excused),
       ...list(`Enter these grades by hand, because they have no id that ${format.platform} can match`, unknown),
     ];
     const isComplete = unknown.length === 0;

@@ -60,12 +60,12 @@ describe('the time at which the work was read', () => {
     expect(sample.term().cells('a', 'unsettled')).toEqual(['ada,10,', 'bob,20,']);
   });
 
-  test('if a student with an extension has no hand-in, term asks for a new grade', async () => {
+  test('if a student with an extension has no hand-in, term asks for a download after its late days', async () => {
     course('cy: { extension: 9 days }');
     todayIs(25);
     roster('ada,,', 'bob,,', 'cy,,');
     await sample.gradeUploads('a', uploads);
-    expect(sample.term(WITH_ROSTER).output).toMatch(/a: cy .* extension until 2027-03-19 .* Fetch the work again/);
+    expect(sample.term(WITH_ROSTER).output).toMatch(/a: cy .* must have been made after 2027-03-21 23:59:59/);
   });
 
   test('before the last day, term says how long to wait, and imports the same scores as class', async () => {
