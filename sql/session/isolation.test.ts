@@ -15,6 +15,9 @@ async function setUp() {
 const book = (id: number): string =>
   `INSERT INTO t SELECT ${id}, 5 FROM u WHERE NOT EXISTS (SELECT 1 FROM t WHERE v = 5)`;
 
+/** It protects no read, so only a table lock can make its transaction fail. */
+const BOOK_UNCHECKED = 'INSERT INTO t VALUES (2, 5)';
+
 test('no query sees a truncated table without the other writes of a transaction whose rows it has lost', async () => {
   const { first, second, one, two, pass } = await setUp();
   await two.run('BEGIN', 'INSERT INTO t VALUES (2, 20)', 'INSERT INTO u VALUES (2, 20)');
@@ -29,7 +32,7 @@ test('no query sees a truncated table without the other writes of a transaction 
 
 test('a transaction does not commit into a table that another session has locked for writing meanwhile', async () => {
   const { one, two } = await setUp();
-  await two.run('BEGIN', book(2));
+  await two.run('BEGIN', BOOK_UNCHECKED);
   await one.run('LOCK TABLES t WRITE, u READ', book(3), 'UNLOCK TABLES');
   await expect(two.run('COMMIT')).rejects.toMatchObject({ code: 1213 });
   expect(await two.run('SELECT id FROM t WHERE v = 5')).toBe('3');
@@ -39,7 +42,7 @@ describe.each(['before', 'during'])('a server that is paused %s a COMMIT', (mome
   /** The other server runs the statements during the pause, among 60 changes of the schema that lock only `u`. */
   async function commitAfter(statements: string[], position: number): Promise<string | undefined> {
     const { second, one, two, pass } = await setUp();
-    await two.run('BEGIN', book(2));
+    await two.run('BEGIN', BOOK_UNCHECKED);
     second.link.commitDelayMs = 200;
     let commit = moment === 'during' ? two.start('COMMIT') : undefined;
     await pass(100);
@@ -74,7 +77,7 @@ test('a transaction that has only read before the pause of its server cannot wri
   await one.run('LOCK TABLES t WRITE, u READ', book(3), 'UNLOCK TABLES');
   second.resume();
   await pass(5_000);
-  await expect(two.run(book(2), 'COMMIT')).rejects.toMatchObject({ code: 1213 });
+  await expect(two.run(BOOK_UNCHECKED, 'COMMIT')).rejects.toMatchObject({ code: 1213 });
   expect(await two.run(book(2), 'SELECT id FROM t WHERE v = 5')).toBe('3');
 });
 
