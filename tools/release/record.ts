@@ -16,11 +16,13 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, join, relative } from 'node:path';
 
+import { stubHash } from '#browser/playground/page/files/untouched';
 import { commentHashes, RELEASED_COMMENTS_FILE } from '#cli/project/merge/merge-doc-comment';
 import { PROJECT_ROOT } from '#grader/root';
 import { RELEASED_FILES, ReleaseArchive } from '#harness/testing/released-files';
+import { withSlashes } from '#server/system/paths';
 
 import { CheckoutProgram } from './checkout-program';
 import { commandNames } from './command-names';
@@ -37,6 +39,8 @@ import { STORED_KINDS, kindsWithNewFormat } from './stored-formats';
 
 /** The tests and the README of the reference, and the lock files and text logs of a cluster. */
 const NOT_RECORDED = /\.test\.ts$|^(?:README\.md|LOCK|LOG(?:\.old)?|store-\d+\.log)$/;
+
+const RELEASED_STUBS = 'browser/playground/page/files/released-stubs.json';
 
 /** The examples in `docs/examples/` that users run as they are. */
 const EXAMPLES = ['election.test.ts', 'other-client.py', 'partition.test.ts', 'raw-api.test.ts'];
@@ -68,6 +72,7 @@ async function record(release: string, namedKinds: readonly string[], folder: st
   if (kinds.length > 0) RELEASED_FILES.add(release, data);
   recordFingerprints(releaseCommits(), folder);
   addComments([...filesBelow(join(root, 'labs')), ...filesBelow(join(root, 'reference'))]);
+  addStubs(join(root, 'labs'));
   return kinds;
 }
 
@@ -133,6 +138,17 @@ function addComments(files: readonly string[]): void {
   const known = readFileSync(RELEASED_COMMENTS_FILE, 'utf8').match(/\S+/g)!;
   const hashes = [...new Set([...known, ...added])].sort().join(' ');
   writeFileSync(RELEASED_COMMENTS_FILE, `${hashes.replaceAll(/((?:\S+ ){12}\S+) /g, '$1\n')}\n`);
+}
+
+/** Lets the playground tell these stubs from edited files, also after later releases have changed them. */
+function addStubs(labs: string): void {
+  const stubs = filesBelow(labs).filter((file) => file.endsWith('.ts'));
+  const added = stubs.map((file) => stubHash(withSlashes(relative(labs, file)), readFileSync(file, 'utf8')));
+  const hashes = new Set([...readJson<number[]>(PROJECT_ROOT, RELEASED_STUBS), ...added]);
+  writeFileSync(
+    join(PROJECT_ROOT, RELEASED_STUBS),
+    `${JSON.stringify([...hashes].sort((left, right) => left - right))}\n`,
+  );
 }
 
 function filesBelow(folder: string): string[] {

@@ -3,11 +3,13 @@
  * Method: edit in several tabs of one Chromium, and exchange the code with archives and a local folder.
  */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 
 import { strFromU8, strToU8, unzipSync, zipSync } from 'fflate';
 import type { Page } from 'playwright-core';
 
+import { guidedStubs } from '#cli/pack/stub-texts';
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { describeInBrowser } from '#harness/report/testing/chromium';
 
@@ -289,5 +291,44 @@ describeInBrowser('written code in the playground', () => {
     await answer(tab, 'Continue', [API]);
     await tab.getByText('Saved in labs/: 1 file. You can').waitFor();
     expect(await readPickedFolder(tab)).toEqual({ ...project, [API]: '// my requests', [STORAGE]: '// my storage' });
+  });
+
+  test('guided stubs are not exported, whether they were opened or stored, and are replaced without a question', async () => {
+    const guided = Object.fromEntries(await guidedStubs(EDITION));
+    expect(guided[ELECTION]).not.toBe(stubOf(ELECTION));
+    const tab = await openTab({ isServed: true });
+    const stored = JSON.stringify({ text: guided[ELECTION], vector: { earlier: 1 }, writtenAtMs: 1 });
+    await tab.evaluate(
+      `localStorage.setItem('typekv-playground-version/lab2a/election.ts@earlier.1', ${JSON.stringify(stored)})`,
+    );
+    await tab.reload();
+    await openZip(tab, { ...guided, [API]: SENTENCE });
+    await tab.getByText('1 file replaced').waitFor();
+    expect(await download(tab)).toEqual({ [API]: SENTENCE });
+
+    const project = { [`guided/${API}`]: guided[API]!, [`guided/${ELECTION}`]: '// later work' };
+    await writePickedFolder(tab, project);
+    await saveInFolder(tab, ['guided']);
+    await tab.getByText('Saved in guided/labs/: 1 file. You can').waitFor();
+    expect(await readPickedFolder(tab)).toMatchObject({ ...project, [`guided/${API}`]: SENTENCE });
+  });
+
+  test('the code is saved only in labs/ of a project, whatever the project is named', async () => {
+    const tab = await openTab({ isServed: true });
+    // The last file is left from a save in the wrong folder.
+    const paths = ['package.json', 'notes/a.md', API, `labs/lab1/${API}`].map((path) => `course/labs/${path}`);
+    await writePickedFolder(tab, Object.fromEntries(paths.map((path) => [path, stubOf(API)])));
+    const before = await readPickedFolder(tab);
+    await paste(tab, 'raw-api.ts', SENTENCE);
+    for (const path of ['course', 'course/labs/notes', 'course/labs/labs/lab1']) {
+      await saveInFolder(tab, path.split('/'));
+      await tab.getByText(`${basename(path)} is neither a project nor its labs/`).waitFor();
+    }
+    expect(await readPickedFolder(tab)).toEqual(before);
+    await saveInFolder(tab, ['course', 'labs']);
+    await tab.getByText('Saved in labs/labs/: 1 file.').waitFor();
+    await saveInFolder(tab, ['course', 'labs', 'labs']);
+    await tab.getByText('Saved in labs/: 0 files.').waitFor();
+    expect(await readPickedFolder(tab)).toEqual({ ...before, [`course/labs/${API}`]: SENTENCE });
   });
 });

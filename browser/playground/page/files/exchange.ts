@@ -1,9 +1,8 @@
 import { strToU8, unzipSync, zipSync } from 'fflate';
 
-import { NotText, decodeText, encodingProblem } from '#kit/decode-text';
+import { decodeText, encodingProblem } from '#kit/decode-text';
 
 import type { Files } from '../../program/interface';
-import type { Destination } from './replace-files';
 import { type FoundSolution, inCheckout, solutionFiles } from './solution-paths';
 
 /** Lets the user save files as an archive, which can be unpacked in a project. */
@@ -52,39 +51,4 @@ function decoded(files: ReadonlyMap<string, Uint8Array>): ReadonlyMap<string, st
     return [path, decodeText(bytes)] as const;
   });
   return new Map(texts);
-}
-
-declare global {
-  /** The folder picker of the File System Access API. Only some browsers have it. */
-  var showDirectoryPicker: undefined | ((options: { mode: 'readwrite' }) => Promise<FileSystemDirectoryHandle>);
-}
-
-/** Lets the user select a folder: `labs/`, or the folder that contains it. */
-export async function pickFolder(): Promise<Destination> {
-  const selected = await showDirectoryPicker!({ mode: 'readwrite' });
-  async function fileAt(path: string, options: { readonly create: boolean }): Promise<FileSystemFileHandle> {
-    const names = (selected.name === 'labs' ? path : `labs/${path}`).split('/');
-    let folder = selected;
-    for (const name of names.slice(0, -1)) folder = await folder.getDirectoryHandle(name, options);
-    return folder.getFileHandle(names.at(-1)!, options);
-  }
-  return {
-    where: 'in the folder',
-    async read(path) {
-      try {
-        const file = await (await fileAt(path, { create: false })).getFile();
-        return decodeText(new Uint8Array(await file.arrayBuffer()));
-      } catch (error) {
-        if (error instanceof NotText)
-          throw new Error(`labs/${path} cannot be read: ${error.message}.`, { cause: error });
-        if ((error as Error).name === 'NotFoundError') return undefined;
-        throw error;
-      }
-    },
-    async write(path, text) {
-      const writer = await (await fileAt(path, { create: true })).createWritable();
-      await writer.write(text);
-      await writer.close();
-    },
-  };
 }

@@ -2,8 +2,9 @@ import { button, element } from '#browser/report/element';
 import { quantity } from '#kit/quantity';
 
 import type { Files } from '../../program/interface';
-import { downloadZip, pickFolder, readFolder, readZip } from './exchange';
+import { downloadZip, readFolder, readZip } from './exchange';
 import type { OwnFiles } from './own-files';
+import { pickFolder } from './picked-folder';
 import { type Copied, replaceFiles } from './replace-files';
 import type { FoundSolution } from './solution-paths';
 
@@ -11,9 +12,7 @@ const NOTHING_EDITED = 'You have not edited a file yet, so there is nothing to s
 
 export interface FilesMenuOptions {
   readonly stubs: Files;
-  /**
-   * The files that differ from their stubs. Only these are exported, so that a stub never overwrites code in a project.
-   */
+  /** The files that are no untouched stubs. Only these are exported, so that a stub never overwrites a project's code. */
   readonly edited: () => Files;
   /** Replaces the text of a file. */
   readonly replace: (path: string, text: string) => void;
@@ -76,10 +75,10 @@ export function filesMenu({ stubs, edited, replace, own, say }: FilesMenuOptions
   };
   const save = async (): Promise<string> => {
     if (Object.keys(edited()).length === 0) return NOTHING_EDITED;
-    const folder = await pickFolder();
+    const folder = await pickFolder(stubs);
     const copied = await replaceFiles(edited(), stubs, folder);
     return (
-      `Saved in labs/: ${quantity(copied.written.length, 'file')}.${notReplaced(copied)} You can run npx typekv ` +
+      `Saved in ${folder.name}: ${quantity(copied.written.length, 'file')}.${notReplaced(copied)} You can run npx typekv ` +
       'grade there.'
     );
   };

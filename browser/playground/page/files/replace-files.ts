@@ -1,6 +1,7 @@
 import { button, element } from '#browser/report/element';
 
 import type { Files } from '../../program/interface';
+import { isUntouched } from './untouched';
 
 /** A place to which files are copied: the playground, or a folder. */
 export interface Destination {
@@ -27,9 +28,9 @@ export interface Copied {
  * @throws an `AbortError` if the student cancels. Then nothing has changed
  */
 export async function replaceFiles(files: Files, stubs: Files, destination: Destination): Promise<Copied> {
-  const paths = Object.keys(files).filter((path) => files[path] !== stubs[path]);
+  const paths = Object.keys(files).filter((path) => !isUntouched(path, files[path]!, stubs));
   const isWritten = (path: string, text: string | undefined): boolean =>
-    ![undefined, stubs[path], files[path]].includes(text);
+    text !== undefined && text !== files[path] && !isUntouched(path, text, stubs);
   const texts = await Promise.all(paths.map((path) => destination.read(path)));
   const endangered = paths.filter((path, i) => isWritten(path, texts[i]));
   const selected = endangered.length === 0 ? [] : await askWhichToReplace(endangered, destination.where);

@@ -1,6 +1,7 @@
 import { diffArrays } from 'diff';
 import type { Files } from '../../program/interface';
 import { type Version, includes, latestVersions, vectorAfter } from './file-versions';
+import { isUntouched } from './untouched';
 import type { VersionStorage } from './version-storage';
 
 /**
@@ -52,9 +53,11 @@ export class SavedFiles {
     );
   }
 
-  /** The files that differ from their stubs. */
+  /** The files that are no untouched stubs. The storage can have such stubs, from a project that was opened. */
   edited(): Files {
-    return Object.fromEntries(Object.entries(this.all()).filter(([path, text]) => text !== this.stubs[path]));
+    return Object.fromEntries(
+      Object.entries(this.all()).filter(([path, text]) => !isUntouched(path, text, this.stubs)),
+    );
   }
 
   /** Saves an edit immediately, so that closing the tab loses nothing. */

@@ -6,8 +6,13 @@ import type { Page } from 'playwright-core';
 
 type Files = Readonly<Record<string, string>>;
 
-export async function saveInFolder(tab: Page): Promise<void> {
-  await tab.evaluate('void (globalThis.showDirectoryPicker = () => navigator.storage.getDirectory())');
+/** @param path the names of the folders that lead to the selected one. Default: the root is selected */
+export async function saveInFolder(tab: Page, path: readonly string[] = []): Promise<void> {
+  await tab.evaluate(`void (globalThis.showDirectoryPicker = async () => {
+    let folder = await navigator.storage.getDirectory();
+    for (const name of ${JSON.stringify(path)}) folder = await folder.getDirectoryHandle(name);
+    return folder;
+  })`);
   await tab.getByText('Files', { exact: true }).click();
   await tab.getByRole('button', { name: 'Save in a folder …' }).click();
 }
