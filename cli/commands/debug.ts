@@ -18,8 +18,12 @@ import { assumeOption, courseOption, fileOption, integer, positiveInteger, solut
 import { print, printError } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { isWriteError, reasonOf } from '#grader/file-error';
+import { OldReports } from '#grader/output/old-reports';
+import { reportName } from '#grader/output/report-source';
+import { REPORTS } from '#grader/output/write-report';
 import { type Selection, select } from '#grader/run/plan/plan';
 import { readReplay } from '#grader/run/plan/replay-file';
+import { findSolution } from '#grader/run/plan/solution';
 import { UsageError } from '#grader/usage-error';
 import { overwriteFile } from '#server/system/files';
 import { makeFolder } from '#server/system/make-folder';
@@ -80,13 +84,18 @@ async function debug(part: string | undefined, flags: DebugFlags): Promise<ExitC
   const { solution, output, open } = flags;
   const selection = await selectRun(part, flags);
   const selected = debuggedRun(selection, solution);
-  const file = output ?? join('reports', `debug-${selected.testId.replace('/', '-')}-${selected.seed}.html`);
+  const usual = join(REPORTS, `debug-${reportName(selected.testId, selected.seed)}.html`);
+  const file = output ?? usual;
+  const { course, assumed } = selection;
+  const oldReports = new OldReports(REPORTS, { course, solution: findSolution(solution, course), assumed });
   const run = flags.stores === undefined ? await asInGrade(selected, selection, solution) : selected;
   const isChosenByUser = (flags.test ?? flags.seed ?? flags.replay ?? flags.stores) !== undefined;
   const notes = [...(isChosenByUser ? [] : notesOnTest(run, selection, solution)), ...(run.notes ?? [])];
   for (const note of notes) printError(note);
   showProgress('Building the debugger');
   write(file, renderDebugger({ run: { ...run, notes }, ...(await loadPrograms()) }));
+  // A page with a name of the user's choice is theirs to delete.
+  if (file === usual) oldReports.add(selected.testId, selected.seed, file);
   print(`Wrote ${withSlashes(file)}. Open it in a browser.`);
   if (open && process.stdout.isTTY) openInBrowser(resolve(file));
   return EXIT.pass;

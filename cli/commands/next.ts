@@ -1,7 +1,9 @@
 import type { Command } from 'commander';
 
+import { OldReports } from '#grader/output/old-reports';
 import { printPlainFailure } from '#grader/output/print-reasons';
 import { styleFor } from '#grader/output/terminal';
+import { REPORTS } from '#grader/output/write-report';
 import { describeOmissions, optional } from '#grader/run/explain/omissions';
 import { type TestTexts, select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
@@ -71,12 +73,14 @@ async function next(parts: readonly string[], flags: NextFlags): Promise<ExitCod
     );
   const folders = foldersFor(solution, graded, assumed);
   warnAboutEncodings(folders);
+  const oldReports = new OldReports(REPORTS, code);
   const test = await findNext(solution, graded, {
     course,
     tests,
     assumed,
     workers,
     grading: (part) => printError(`Grading ${part.name} …`),
+    graded: (results) => oldReports.update(results, tests),
     found: (failure, files) =>
       new LastFailure(solution, course).save([failure], { assumed, course: courseFile, files }),
   });

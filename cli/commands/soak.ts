@@ -18,13 +18,15 @@ import { planRound } from '#cli/soak/plan-round';
 import { LocalRounds, type Rounds } from '#cli/soak/rounds';
 import { warnAboutEncodings } from '#cli/warn-about-encodings';
 import { EDITION } from '#grader/catalogue/course';
+import { OldReports } from '#grader/output/old-reports';
 import { printResults } from '#grader/output/print-results';
 import { styleFor } from '#grader/output/terminal';
+import { REPORTS } from '#grader/output/write-report';
 import { checkWritable, writeResults } from '#grader/output/write-results';
 import { runningCode } from '#grader/result-cache/running-code';
 import { describeOmissions } from '#grader/run/explain/omissions';
 import { applyGates } from '#grader/run/gates';
-import { type Selection, select } from '#grader/run/plan/plan';
+import { type PlannedTest, type Selection, select } from '#grader/run/plan/plan';
 import { type Solution, findSolution, foldersFor } from '#grader/run/plan/solution';
 import type { Coverage, GradeResults, TestResult } from '#grader/run/results';
 import { UsageError } from '#grader/usage-error';
@@ -73,8 +75,6 @@ export const optionRules: OptionRules<SoakFlags> = {
   workers: ({ queue }) => queue !== undefined && 'with --queue. Give it to npx typekv worker',
 };
 
-const REPORT_FOLDER = 'reports';
-
 /** The maximum delay of a timer. Node fires a timer with a longer delay immediately. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
@@ -98,7 +98,8 @@ async function soak(named: readonly string[], flags: SoakFlags): Promise<ExitCod
   const solution = findSolution(flags.solution, course);
   const { folders, discard } = await foldersOf(solution, selection, flags);
   warnAboutEncodings(folders);
-  const session = new SoakSession(selection, await roundsFor(solution, folders, selection, flags), flags);
+  const oldReports = new OldReports(REPORTS, { course, solution, assumed: selection.assumed });
+  const session = new SoakSession(selection, await roundsFor(solution, folders, selection, flags), oldReports, flags);
   const stopped = new Promise<ExitCode>((resolve) => {
     setTimeout(() => resolve(EXIT.pass), Math.min(flags.minutes * 60_000, TIMER_MS_MAX));
     void whenReplaced.then(() => resolve(EXIT.usage));
@@ -122,7 +123,7 @@ async function roundsFor(
   flags: SoakFlags,
 ): Promise<Rounds> {
   const { queue, workers, laterStubs = false } = flags;
-  const options = { workers, loadsLaterParts: laterStubs, reportFolder: REPORT_FOLDER };
+  const options = { workers, loadsLaterParts: laterStubs, reportFolder: REPORTS };
   if (queue === undefined)
     return new LocalRounds(folders, { course: selection.course, solution, assumed: selection.assumed }, options);
   requireTeach('--queue');
@@ -137,10 +138,13 @@ async function roundsFor(
 class SoakSession {
   private readonly begun = process.hrtime.bigint();
   private readonly totals = new Map<string, TestResult>();
+  /** The plans of the current round. */
+  private plans: readonly PlannedTest[] = [];
 
   constructor(
     private readonly selection: Selection,
     private readonly rounds: Rounds,
+    private readonly oldReports: OldReports,
     private readonly flags: SoakFlags,
   ) {}
 
@@ -153,6 +157,7 @@ class SoakSession {
         return EXIT.pass;
       }
       showProgress(`Running round ${round + 1}`);
+      this.plans = plans;
       await this.rounds.run(plans);
       runningCode().abortIfReplaced();
       if (runningCode().signal.aborted) return EXIT.usage;
@@ -192,8 +197,14 @@ class SoakSession {
   }
 
   private addRound(): void {
+    const results = this.rounds.take();
+    // If the time is over in the middle of a round, it is unknown which of a test's seeds have run.
+    const isCut = ({ test, seeds }: PlannedTest): boolean =>
+      results.some(({ id, verdict, seedsRun }) => id === test.id && verdict === 'pass' && seedsRun < seeds);
+    const plans = this.plans.map((plan) => (isCut(plan) ? { ...plan, seeds: 0 } : plan));
+    this.oldReports.update(results, plans);
     // Figures are left out: those of the reference are for the seeds of a grade, so they cannot be compared.
-    for (const { figures: _, ...result } of this.rounds.take())
+    for (const { figures: _, ...result } of results)
       this.totals.set(result.id, add(this.totals.get(result.id), result));
   }
 

@@ -95,6 +95,7 @@ export class Grading {
   private readonly progress: GradeProgress;
   private readonly finished: TestRun[] = [];
   private readonly reports: Reports;
+  private readonly oldReports: OldReports;
   private readonly budget: CpuBudget;
   private readonly saved: SavedGrades;
   private readonly known: KnownResults;
@@ -122,6 +123,7 @@ export class Grading {
     if (hasWitness(this.code) && flags.inProcess !== true) this.witness = new Witness(course, () => pool, flags.fresh);
     this.saved = new SavedGrades(solution, selection.assumed);
     this.reports = new Reports(flags.report, this.code, { isReplay: flags.replay !== undefined });
+    this.oldReports = new OldReports(flags.report, this.code);
     this.budget = gradeBudget(selection.tests);
     const { plans: tests, results: remembered } = this.known;
     this.progress = makeProgress(
@@ -317,12 +319,11 @@ export class Grading {
     this.known.save(results, this.types);
     const tests = results.parts.flatMap((part) => part.tests);
     const last = new LastFailure(this.solution, this.code.course);
-    if (this.hasDefaultSeeds) {
-      new OldReports(this.solution, this.selection.assumed).update(tests);
-      last.forgetIfPassed(tests);
-    }
+    if (this.hasDefaultSeeds) last.forgetIfPassed(tests);
     // A run under a debugger has no report, so it must not replace the shrunk run.
-    if (results.interrupted || this.flags.inProcess === true) return;
+    if (this.flags.inProcess === true) return;
+    this.oldReports.update(tests, this.selection.tests);
+    if (results.interrupted) return;
     const { course, file, replay } = this.flags;
     const { assumed } = this.selection;
     last.save(tests, { assumed, course, file, files: this.known.files, isReplay: replay !== undefined });

@@ -30,6 +30,8 @@ export interface FindNextOptions {
   readonly workers: number | undefined;
   /** Called before a part is graded. */
   readonly grading: (part: Part) => void;
+  /** Gets the results of each task's tests. */
+  readonly graded?: (results: readonly TestResult[]) => void;
   /** Gets the failure, with the files as they were before the tests started. */
   readonly found?: (failure: TestResult, files: PartHashes) => void;
 }
@@ -43,15 +45,15 @@ export interface FindNextOptions {
 export async function findNext(
   solution: Solution,
   parts: readonly CoursePart[],
-  { course, tests, assumed = new Set(), workers, grading, found }: FindNextOptions,
+  { course, tests, assumed = new Set(), workers, grading, graded, found }: FindNextOptions,
 ): Promise<TestResult | undefined> {
   let pool: GradePool | undefined;
-  let graded: Part | undefined;
+  let current: Part | undefined;
   const search = new FailureSearch({ course, solution, assumed }, parts, {
     takePool: () => (pool ??= makePool(workers)),
     usesFailures: true,
     running({ part, title }) {
-      if (part !== graded) grading((graded = part));
+      if (part !== current) grading((current = part));
       showInTerminal(`Running the tests of ${title}`);
     },
   });
@@ -61,6 +63,7 @@ export async function findNext(
         const failure = (await search.fails(task)) ? await search.firstFailure(task) : undefined;
         // Ctrl-C must not lose the tasks that have passed.
         search.remember();
+        graded?.(search.resultsOf(task.tests));
         if (failure === undefined) continue;
         found?.(failure, search.remembered.partHashes);
         return failure;

@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 import type { Course } from '#grader/catalogue/course';
+import { REPORTS } from '#grader/output/write-report';
 import { PROJECT_ROOT } from '#grader/root';
 import type { GradedCode } from '#grader/run/explain/replay-command';
 import { UsageError } from '#grader/usage-error';
@@ -19,7 +20,6 @@ import { findReplayFile } from '#cli/grade/last-failure';
 
 import type { NextTest } from './print-next';
 
-export const REPORTS = 'reports';
 const SITE = 'site';
 
 export async function openLesson({ docs, toOpen }: NextTest, course: Course, signal: AbortSignal): Promise<string> {

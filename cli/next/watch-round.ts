@@ -17,7 +17,7 @@ import type { Explanation } from '#grader/output/failure-facts';
 import { OldReports } from '#grader/output/old-reports';
 import type { PrintOptions } from '#grader/output/print-results';
 import { reportSource } from '#grader/output/report-source';
-import { Reports, explanationOf } from '#grader/output/write-report';
+import { REPORTS, Reports, explanationOf } from '#grader/output/write-report';
 import { runningCode } from '#grader/result-cache/running-code';
 import { PROJECT_ROOT } from '#grader/root';
 import { failedClause, testResult } from '#grader/run/collect';
@@ -41,7 +41,6 @@ import type { CourseWalk, TaskGrader } from './course-walk';
 import type * as DeletedStubFile from './deleted-stub';
 import { FailureSearch } from './failure-search';
 import { isMissedName } from './missed-name';
-import { REPORTS } from './open-help';
 import type { Task } from './tasks';
 
 export interface WatchedCourse extends GradedCode {
@@ -98,6 +97,7 @@ export interface RoundListener {
 
 export class WatchRound {
   private readonly search: FailureSearch;
+  private readonly oldReports: OldReports;
   /** One test id per worker that seems to be in an endless loop. */
   private readonly spins: string[] = [];
   private typeCheckWarning: string | undefined;
@@ -112,6 +112,7 @@ export class WatchRound {
   ) {
     const { course, parts } = watched;
     signal.addEventListener('abort', () => pool.close());
+    this.oldReports = new OldReports(REPORTS, watched);
     this.search = new FailureSearch(watched, parts, {
       takePool: () => pool,
       usesFailures: false,
@@ -237,24 +238,24 @@ export class WatchRound {
     return hashes.includes('') ? undefined : hashes.join();
   }
 
-  /** Saves the results of a task, and removes what is left of failures that pass now. */
+  /** Saves the results of a task, and removes what is left of earlier failures. */
   private remember(task: Task): void {
-    const { course, solution, assumed } = this.watched;
+    const { course, solution } = this.watched;
     const results = this.search.resultsOf(task.tests);
     this.search.remember();
     this.signal.throwIfAborted();
+    this.oldReports.update(results, task.tests);
     if (task.tests.every(({ test }) => this.search.runOf(test.id) === undefined)) return;
-    new OldReports(solution, assumed).update(results);
     new LastFailure(solution, course).forgetIfPassed(results);
   }
 
   /** Writes the report of the failure, and leaves the failure for the editor's debugger. */
-  private report({ run }: PlannedRun): Pick<Failing, 'test' | 'explanation' | 'clauses' | 'problems'> {
+  private report({ run, plan }: PlannedRun): Pick<Failing, 'test' | 'explanation' | 'clauses' | 'problems'> {
     const { course, solution, assumed, courseFile } = this.watched;
     const reports = new Reports(REPORTS, this.watched);
     reports.write(run);
     const test = testResult(run, { code: this.watched, reportOf: () => reports.pathOf(run) });
-    new OldReports(solution, assumed).update([test]);
+    this.oldReports.update([test], [plan]);
     const files = this.search.remembered.partHashes;
     new LastFailure(solution, course).save([test], { assumed, course: courseFile, files });
     const problems = reports.problems.concat(this.typeCheckWarning ?? []);

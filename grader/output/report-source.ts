@@ -31,7 +31,7 @@ export function reportSource(
   if (run.explanation === undefined) return undefined;
   const { seed, variation } = run.explanation;
   const replay: ReplayFile = { schema: 1, test: run.test.id, seed, variation: { steps: {}, ...variation } };
-  const name = `${run.test.id.replace('/', '-')}-${run.smallestFailure!.seed}`;
+  const name = reportName(run.test.id, run.smallestFailure!.seed);
   const base = withSlashes(join(folder, isReplay ? `${name}-replay-${digest(replay)}` : name));
   const replayed = { kind: 'file', testId: run.test.id, file: `${base}.replay.json` } as const;
   return optional('report', () => ({
@@ -39,6 +39,11 @@ export function reportSource(
     replay,
     report: reportData(run, run.explanation!, replayed, code),
   }));
+}
+
+/** The name of the files of a seed's report, without their endings. */
+export function reportName(testId: string, seed: number): string {
+  return `${testId.replace('/', '-')}-${seed}`;
 }
 
 function digest(replay: ReplayFile): string {

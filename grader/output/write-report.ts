@@ -7,11 +7,14 @@ import type { GradedCode } from '#grader/run/explain/replay-command';
 import type { TestRun } from '#grader/run/test-run';
 import { isWriteError, reasonOf } from '#grader/file-error';
 import { visibleTexts } from '#kit/visible-text';
-import { writeFiles } from '#server/system/files';
+import { discardFiles, writeFiles } from '#server/system/files';
 
 import type { Explanation } from './failure-facts';
 import { htmlBundle } from './html-bundle';
 import { type ReportSource, reportSource } from './report-source';
+
+/** Where commands write reports, unless an option names another folder. */
+export const REPORTS = 'reports';
 
 /** The file name suffixes of a report. */
 export const REPORT_ENDINGS = ['.replay.json', '.txt', '.html'] as const;
@@ -39,8 +42,12 @@ export function renderFiles(source: ReportSource): ReadonlyMap<string, string> |
 /** @returns whether the report was written */
 export function writeReport(source: ReportSource): boolean {
   const files = renderFiles(source);
-  if (files !== undefined) writeFiles('', files);
-  return files !== undefined;
+  if (files === undefined) return false;
+  writeFiles('', files);
+  // Not every report has a replay file, and that of an earlier report is another run.
+  const replay = `${source.base}.replay.json`;
+  if (!files.has(replay)) discardFiles(replay);
+  return true;
 }
 
 export function explanationOf({ report }: Pick<ReportSource, 'report'>): Explanation {

@@ -1,3 +1,5 @@
+import { hash } from 'node:crypto';
+
 import type { Command } from 'commander';
 
 import type { Action } from '#cli/commands';
@@ -8,14 +10,15 @@ import { assumeOption, courseOption, testOption } from '#cli/options';
 import { print, printError } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
 import { allowNoSandboxOption } from '#cli/sandbox-options';
+import { OldReports } from '#grader/output/old-reports';
 import { printResults } from '#grader/output/print-results';
 import { styleFor } from '#grader/output/terminal';
-import { explanationOf, writeReport } from '#grader/output/write-report';
+import { REPORTS, explanationOf, writeReport } from '#grader/output/write-report';
 import type { Selection } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 import { visibleText } from '#kit/visible-text';
 import { DEFAULT_LIMITS } from '#teach/class/jobs/grade-process';
-import type { JobResults } from '#teach/class/jobs/job';
+import type { GradeJob, JobResults } from '#teach/class/jobs/job';
 import { openQueue } from '#teach/class/open-queue';
 import type { SubmissionResult } from '#teach/class/results';
 import { type RepeatFlags, isKeyRun, readStoredRun } from '#teach/stored/stored-run';
@@ -58,6 +61,7 @@ async function repeat(folder: string, flags: RepeatFlags): Promise<ExitCode> {
 
   explain(end, selection, row);
   const tests = end.results.parts.flatMap((part) => part.tests);
+  removeOldReports(end, job, selection);
   const verdicts = new Set(tests.map(({ verdict }) => verdict));
   if (row !== undefined) print(compareWithGrade(tests, row));
   if (verdicts.has('unknown')) return EXIT.internalError;
@@ -74,6 +78,16 @@ function explain({ results, reports }: JobResults, { course, assumed }: Selectio
   const code = { course, assumed, solution: { name: 'labs', folder: 'labs' } };
   const typeErrors = row?.typeErrors ?? [];
   process.stdout.write(printResults(results, { ...code, explanations, typeErrors, ...styleFor(process.stdout) }));
+}
+
+/** All students' reports go to one folder, so their code counts as versions of one solution. */
+function removeOldReports({ results }: JobResults, job: GradeJob, { course, assumed, tests }: Selection): void {
+  const code = { course, assumed, solution: { name: '.', folder: '.' } };
+  const isValid = ({ id, failure }: TestResult): boolean =>
+    tests.some(({ test }) => test.id === id) &&
+    (failure?.report == null || REPORT_BASE.test(failure.report.replace(/\.html$/, '')));
+  const valid = results.parts.flatMap((part) => part.tests).filter(isValid);
+  new OldReports(REPORTS, code, hash('sha256', JSON.stringify(job))).update(valid, tests);
 }
 
 function compareWithGrade(tests: readonly TestResult[], row: SubmissionResult): string {
