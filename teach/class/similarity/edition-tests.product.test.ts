@@ -18,7 +18,7 @@ const tests = readTestCode(parts);
 
 const HONEST = ['reference', temporarySecondSolution(), RELEASED_FILES.of('second').restoreForTests()];
 const MODELS = [
-  'grader/parts/lab3c/tests/balance-model.ts',
+  'grader/parts/lab3c/tests/move-checks.ts',
   'grader/parts/scenarios/mvcc/region-model.ts',
   'grader/parts/lab4c/tests/recovery-model.ts',
   'grader/parts/lab4b/contracts/prewrite.ts',

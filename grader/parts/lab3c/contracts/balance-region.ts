@@ -1,13 +1,10 @@
-/** Judges a move with the model of the graded tests, and finds the first choice in which it differs. */
+/** Judges a move with the checks of the graded tests, which find the first choice that is wrong. */
 import type { Clause, Contracts, Values } from '#grader/diagnosis/contracts/contract';
-import { showList } from '#grader/diagnosis/contracts/values';
 import { describeMove } from '#grader/parts/scenarios/describe';
-import { bestMove, whyForbidden } from '#grader/parts/lab3c/tests/balance-model';
+import { type Objection, describeInvolved, objectionTo, whyForbidden } from '#grader/parts/lab3c/tests/move-checks';
 import { equalValues } from '#harness/checkers/difference';
 import type { Property } from '#harness/verdict/property';
-import { quantity } from '#kit/quantity';
-import type { BalanceInput, RegionMove } from '#kit/scheduler/balance';
-import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
+import type { RegionMove } from '#kit/scheduler/balance';
 import type * as BalanceRegion from '#labs/lab3c/balance-region';
 
 const KEEPS_INPUT: Clause = {
@@ -23,7 +20,7 @@ const USES_POSSIBLE_STORES: Clause = {
     rule: 'Both stores must be up. The source must have a peer of the region, and the target must have none.',
   },
 };
-/** The other clauses about impossible moves, by the property that the model names. */
+/** The other clauses about impossible moves, by the property that `whyForbidden` names. */
 const FORBIDDEN: Readonly<Partial<Record<Property, Clause>>> = {
   replicas: {
     broken: 'moved a region that does not have exactly `maxReplicas` peers',
@@ -44,7 +41,7 @@ const FORBIDDEN: Readonly<Partial<Record<Property, Clause>>> = {
 };
 const FINDS_MOVE: Clause = {
   broken: 'returned no move, although a move is possible',
-  hint: 'Follow the expected move through your code. At which step is it ruled out, or never tried?',
+  hint: 'Follow the possible move through your code. At which step is it ruled out, or never tried?',
   exam: {
     rule:
       'A region with `maxReplicas` peers moves if some store can take it. That store must be up, have no peer of the ' +
@@ -54,7 +51,7 @@ const FINDS_MOVE: Clause = {
 };
 const CHOOSES_SOURCE: Clause = {
   broken: 'did not choose the fullest possible source',
-  hint: 'The expected source is fuller. Why does your code skip it?',
+  hint: 'The other source is fuller. Why does your code skip it?',
 };
 const CHOOSES_REGION: Clause = {
   broken: 'chose the wrong region among the regions of the source store',
@@ -62,47 +59,37 @@ const CHOOSES_REGION: Clause = {
 };
 const CHOOSES_TARGET: Clause = {
   broken: 'did not choose the emptiest possible target',
-  hint: 'The expected target is emptier. Why does your code skip it?',
+  hint: 'The other target is emptier. Why does your code skip it?',
 };
+
+const PASSED_OVER: Readonly<Record<Objection['choice'], (move: RegionMove | undefined) => readonly [Clause, Values]>> =
+  {
+    'no move': () => [FINDS_MOVE, { move: ['a move', 'no move'] }],
+    source: (move) => [CHOOSES_SOURCE, { fromStore: ['a fuller store', move!.fromStore] }],
+    region: (move) => [CHOOSES_REGION, { regionId: ['a region whose peer moves earlier', move!.regionId] }],
+    target: (move) => [CHOOSES_TARGET, { toStore: ['an emptier store', move!.toStore] }],
+  };
 
 export const BALANCE_REGION: Contracts<typeof BalanceRegion> = {
   balanceRegion(call, input) {
     const before = { ...input, stores: input.stores.map((store) => ({ ...store })), regions: [...input.regions] };
-    call.onReturn((move) => {
-      const forbidden = move && whyForbidden(before, move);
-      const best = bestMove(before, move, forbidden ? [] : call.overlooked);
-      const moves = [best, move].filter((each): each is RegionMove => Boolean(each));
-      call.given(() => describeInvolved(before, moves));
+    call.onReturn((result) => {
+      const move = result || undefined;
+      call.given(() => describeInvolved(before, move ? [move] : []));
       call.check(equalValues(before, input), KEEPS_INPUT, () => ({ input: ['unchanged', 'changed'] }));
-      const values = (): Values => ({
-        regionId: [best?.regionId, move?.regionId],
-        fromStore: [best?.fromStore, move?.fromStore],
-        toStore: [best?.toStore, move?.toStore],
-      });
-      if (!move) return call.check(!best, FINDS_MOVE, () => ({ move: [describeMove(best), 'no move'] }));
-      if (forbidden) return call.check(false, FORBIDDEN[forbidden.property] ?? USES_POSSIBLE_STORES, values);
-      call.check(move.fromStore === best?.fromStore, CHOOSES_SOURCE, values);
-      call.check(move.regionId === best?.regionId, CHOOSES_REGION, values);
-      call.check(move.toStore === best?.toStore, CHOOSES_TARGET, values);
+
+      const forbidden = move && whyForbidden(before, move);
+      if (forbidden) {
+        call.given(() => `${describeInvolved(before, [move])} The move is not allowed, because ${forbidden.why}.`);
+        const clause = FORBIDDEN[forbidden.property] ?? USES_POSSIBLE_STORES;
+        return call.check(false, clause, () => ({ move: ['not this one', describeMove(move)] }));
+      }
+
+      const objection = objectionTo(before, move, call.overlooked);
+      if (objection === undefined) return;
+      call.given(() => `${objection.involved} Here ${objection.why}.`);
+      const [clause, values] = PASSED_OVER[objection.choice](move);
+      call.check(false, clause, () => values);
     });
   },
 };
-
-/** Describes only the stores and regions of these moves, because an input can have thousands. */
-function describeInvolved({ stores, regions, maxReplicas }: BalanceInput, moves: readonly RegionMove[]): string {
-  const sizes = stores
-    .filter(({ id }) => moves.some(({ fromStore, toStore }) => id === fromStore || id === toStore))
-    .map(({ id, size, isUp }) => `store ${id} has ${quantity(size, 'byte')}${isUp ? '' : ' and is not up'}`);
-  const moved = regions.filter(({ region }) => moves.some(({ regionId }) => regionId === region.id));
-  return [`In the input, ${[`maxReplicas is ${maxReplicas}`, ...sizes].join(', ')}.`, ...moved.map(describePeers)].join(
-    ' ',
-  );
-}
-
-function describePeers(info: RegionInfo): string {
-  const { region, leader, approximateSize } = info;
-  const stores = region.peers.map(
-    ({ id, storeId }) => `${storeId}${id === leader.id ? ' (leader)' : ''}${isPending(info, id) ? ' (pending)' : ''}`,
-  );
-  return `Region ${region.id} has ${quantity(approximateSize, 'byte')}, on stores ${showList(stores)}.`;
-}

@@ -1,11 +1,12 @@
-/** Compares the scheduler's view after a heartbeat with the model of the graded tests. */
-import type { Call, Clause, Contracts } from '#grader/diagnosis/contracts/contract';
+/** Checks the result of a heartbeat against the known regions, and the scheduler's view against that result. */
+import type { Call, Clause, Contracts, Values } from '#grader/diagnosis/contracts/contract';
 import { type Fields, regionFields, showPeer, showRegion, sideBySide } from '#grader/parts/lab3b/contracts/fields';
 import { showList } from '#grader/diagnosis/contracts/values';
-import { ClusterModel, recount } from '#grader/parts/lab3c/tests/cluster-model';
+import { peersByStore } from '#grader/parts/lab3c/tests/store-peers';
+import { compareBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
-import { type ClusterInfo, NO_COUNTERS, countersOf } from '#kit/scheduler/cluster-info';
-import type { RegionInfo } from '#kit/scheduler/region-info';
+import { type ClusterInfo, NO_COUNTERS, type StoreCounters, countersOf } from '#kit/scheduler/cluster-info';
+import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 import { confVerOf, versionOf } from '#kit/store/region';
 import type * as RegionHeartbeat from '#labs/lab3c/region-heartbeat';
 
@@ -77,39 +78,45 @@ export const REGION_HEARTBEAT: Contracts<typeof RegionHeartbeat> = {
     const counters = new Map([...cluster.counters].map(([storeId, each]) => [storeId, { ...each }]));
     const heartbeat = structuredClone(info);
     const related = cluster.regions.replacedBy(info.region);
-    const newer = related.find((other) => isNewer(other, heartbeat, related));
-    const isFree = newer === undefined && !new ClusterModel(related).report(heartbeat);
-    call.given(() => `It got a heartbeat of ${showInfo(heartbeat)}. ${describeKnown(newer ? [newer] : related)}`);
     call.onReturn((result) => {
-      const isValid = isFree ? result === true : newer === undefined;
-      const model = new ClusterModel(isValid ? known.filter((other) => !related.includes(other)) : known);
-      if (isValid) model.report(heartbeat);
-      call.expect(newer ? refusingClause(heartbeat, newer) : ACCEPTS, { result: [isValid, result] });
+      checkResult(call, heartbeat, related, result);
       expectInfo(call, KEEPS_HEARTBEAT, heartbeat, info);
+      const expected = result ? [...known.filter((other) => !related.includes(other)), heartbeat].sort(byKey) : known;
       const regions = cluster.regions.all();
-      call.expect(isValid ? REPLACES_REGIONS : CHANGES_NOTHING, {
-        'region ids': [model.regions.map(regionId), regions.map(regionId), known.map(regionId)],
+      call.expect(result ? REPLACES_REGIONS : CHANGES_NOTHING, {
+        'region ids': [expected.map(regionId), regions.map(regionId), known.map(regionId)],
       });
-      for (const [i, expected] of model.regions.entries())
-        expectInfo(call, isValid ? STORES_HEARTBEAT : CHANGES_NOTHING, expected, regions[i]);
-      expectCounters(call, isValid ? COUNTS : CHANGES_NOTHING, cluster, counters);
+      for (const [i, each] of expected.entries())
+        expectInfo(call, result ? STORES_HEARTBEAT : CHANGES_NOTHING, each, regions[i]);
+      if (result) expectSums(call, cluster, counters);
+      else expectSameCounters(call, cluster, counters);
     });
   },
 };
 
 /**
- * Whether this known region obliges the solution to refuse the heartbeat. The model also refuses some heartbeats that
- * the page's shortcuts overlook, and a solution may accept those.
+ * An accepted heartbeat must take no number back, and a refusal needs a reason. The page's shortcuts overlook some stale
+ * heartbeats, so both results can be right.
  */
-function isNewer(other: RegionInfo, { region, term }: RegionInfo, related: readonly RegionInfo[]): boolean {
-  const versions = versionOf(other.region) - versionOf(region);
-  if (other.region.id !== region.id) return versions > 0 && related.every((each) => regionId(each) !== region.id);
-  return (versions || confVerOf(other.region) - confVerOf(region)) > 0 || other.term > term;
-}
+function checkResult(call: Call, heartbeat: RegionInfo, related: readonly RegionInfo[], result: boolean): void {
+  const describe = (infos: readonly RegionInfo[]): void =>
+    call.given(() => `It got a heartbeat of ${showInfo(heartbeat)}. ${describeKnown(infos)}`);
+  const expectRefusal = (clause: Clause, other: RegionInfo): void => {
+    describe([other]);
+    call.expect(clause, { result: [false, result] });
+  };
+  const own = related.find((other) => regionId(other) === regionId(heartbeat));
+  const versionsLost = (other: RegionInfo): number => versionOf(other.region) - versionOf(heartbeat.region);
+  const changesLost = (other: RegionInfo): number => confVerOf(other.region) - confVerOf(heartbeat.region);
+  const termsLost = own === undefined ? 0 : own.term - heartbeat.term;
+  if (own === undefined) {
+    for (const other of related) if (versionsLost(other) > 0) expectRefusal(REFUSES_STALE, other);
+  } else if ((versionsLost(own) || changesLost(own)) > 0) expectRefusal(REFUSES_STALE, own);
+  else if (termsLost > 0) expectRefusal(changesLost(own) > 0 ? REFUSES_STALE : REFUSES_DEPOSED, own);
 
-/** If the heartbeat would be accepted from a leader of any higher term, only its term speaks against it. */
-function refusingClause(heartbeat: RegionInfo, newer: RegionInfo): Clause {
-  return new ClusterModel([newer]).report({ ...heartbeat, term: Infinity }) ? REFUSES_DEPOSED : REFUSES_STALE;
+  describe(related);
+  const hasReason = [termsLost, ...related.map(versionsLost), ...related.map(changesLost)].some((lost) => lost > 0);
+  call.expect(ACCEPTS, { result: [!hasReason || result === true, result] });
 }
 
 function expectInfo(call: Call, clause: Clause, expected: RegionInfo, yours: RegionInfo | undefined): void {
@@ -128,15 +135,33 @@ function reportedFields(info: RegionInfo | undefined): Fields {
   };
 }
 
-function expectCounters(call: Call, clause: Clause, cluster: ClusterInfo, before: ClusterInfo['counters']): void {
-  const sums = clause === CHANGES_NOTHING ? before : recount(cluster.regions.all());
-  for (const store of new Set([...sums.keys(), ...cluster.counters.keys()])) {
-    const fields = (counters = NO_COUNTERS): Fields => ({ store, ...counters });
-    call.expect(
-      clause,
-      sideBySide(fields(sums.get(store)), fields(countersOf(cluster, store)), fields(before.get(store))),
-    );
+function expectSums(call: Call, cluster: ClusterInfo, before: ClusterInfo['counters']): void {
+  for (const [store, peers] of peersByStore(cluster)) {
+    const [yours, old] = [countersOf(cluster, store), before.get(store) ?? NO_COUNTERS];
+    const column = (field: keyof StoreCounters, sum: number): Values[string] => [sum, yours[field], old[field]];
+    call.expect(COUNTS, {
+      store: [store, store, store],
+      regionCount: column('regionCount', peers.length),
+      leaderCount: column('leaderCount', peers.filter(({ id, info }) => id === info.leader.id).length),
+      pendingCount: column('pendingCount', peers.filter(({ id, info }) => isPending(info, id)).length),
+      regionSize: column(
+        'regionSize',
+        peers.reduce((sum, { info }) => sum + info.approximateSize, 0),
+      ),
+    });
   }
+}
+
+function expectSameCounters(call: Call, cluster: ClusterInfo, before: ClusterInfo['counters']): void {
+  for (const store of new Set([...before.keys(), ...cluster.counters.keys()])) {
+    const fields = (counters = NO_COUNTERS): Fields => ({ store, ...counters });
+    const old = fields(before.get(store));
+    call.expect(CHANGES_NOTHING, sideBySide(old, fields(countersOf(cluster, store)), old));
+  }
+}
+
+function byKey(left: RegionInfo, right: RegionInfo): number {
+  return compareBytes(left.region.startKey, right.region.startKey);
 }
 
 function regionId({ region }: RegionInfo): number {

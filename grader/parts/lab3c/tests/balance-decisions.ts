@@ -13,8 +13,8 @@ import { describeInput, describeMove, indented } from '#grader/parts/scenarios/d
 import { frozen, share } from '#harness/simulation/own-data';
 import { returns } from '#harness/trace/facts';
 
-import { bestMove, whyForbidden } from './balance-model';
 import { type CrowdedInput, amongRegions, amongStores } from './crowded-input';
+import { objectionTo, whyForbidden } from './move-checks';
 
 /** A solution may compare all pairs of stores for each region, so there are fewer stores than regions. */
 const OTHER_STORES_MAX = 350;
@@ -24,6 +24,11 @@ const OTHER_STORES_MAX = 350;
  * longer for one call than the grader allows.
  */
 export const BALANCED_REGIONS_MAX = 5_500;
+
+/** Expects any of the best moves, or no move if none is possible. */
+export const BEST = 'best';
+
+type Expected = RegionMove | undefined | typeof BEST;
 
 /** Calls the solution's balancer with test inputs, and checks its decisions. */
 export class BalanceDecisions {
@@ -84,17 +89,18 @@ export class BalanceDecisions {
    * Expects this move, or one that is equally good: with another store of the same size, or another region whose peer
    * has the same role. `undefined` expects no move. A seed with padding asks again, among other regions and stores.
    * @param regionsMax limits the number of other regions
+   * @returns the solution's move
    */
   expectMove(
     input: BalanceInput,
-    expected: RegionMove | undefined,
+    expected: Expected,
     property: Property,
     why: string,
     regionsMax = MANY,
-  ): void {
+  ): RegionMove | undefined {
     const move = this.decide(input);
     this.checkMove(input, move, expected, property, why);
-    if (!hasPadding(this.context)) return;
+    if (!hasPadding(this.context)) return move;
 
     const expectAmong = ({ what, input: crowded, originals }: CrowdedInput, code: NodeCode): void => {
       const { stores, regions } = crowded;
@@ -118,6 +124,7 @@ export class BalanceDecisions {
     const otherStores = padding(this.context, 'other stores', OTHER_STORES_MAX);
     expectAmong(this.withNewIds(input, otherStores), this.longRunning);
     this.notes.simulation.reportProgress();
+    return move;
   }
 
   private afterEarlierCalls(input: BalanceInput): NodeCode {
@@ -138,26 +145,26 @@ export class BalanceDecisions {
   private checkMove(
     input: BalanceInput,
     move: RegionMove | undefined,
-    expected: RegionMove | undefined,
+    expected: Expected,
     property: Property,
     why: string,
   ): void {
-    const [wanted, found] = printBoth(expected, move, describeMove);
+    const [wanted, found] =
+      expected === BEST ? ['the best answer', describeMove(move)] : printBoth(expected, move, describeMove);
+    const expect = (holds: boolean, broken: Property, although: string | undefined): void =>
+      check(
+        holds,
+        broken,
+        () =>
+          `${why}. Expected ${wanted}, found ${found}${although === undefined ? '' : `, although ${although}`}. ` +
+          `The input:\n${indented(describeInput(input))}`,
+        () => ({ comparison: compareValues(wanted, found, 'move') }),
+      );
     const forbidden = move && whyForbidden(input, move);
-    check(
-      forbidden === undefined,
-      forbidden?.property ?? property,
-      () =>
-        `${why}. Expected ${wanted}, found ${found}, although ${forbidden!.why}. The input:\n` +
-        `${indented(describeInput(input))}`,
-      () => ({ comparison: compareValues(wanted, found, 'move') }),
-    );
-    check(
-      equalValues(expected, move) || (move !== undefined && equalValues(bestMove(input, move), move)),
-      property,
-      () => `${why}. Expected ${wanted}, found ${found}. The input:\n${indented(describeInput(input))}`,
-      () => ({ comparison: compareValues(wanted, found, 'move') }),
-    );
+    expect(forbidden === undefined, forbidden?.property ?? property, forbidden?.why);
+    if (equalValues<unknown>(expected, move)) return;
+    const objection = objectionTo(input, move);
+    expect(objection === undefined, property, expected === BEST ? objection?.why : undefined);
   }
 }
 

@@ -12,8 +12,6 @@ import { quantity } from '#kit/quantity';
 import { ClusterInfo, NO_COUNTERS, type StoreCounters, countersOf } from '#kit/scheduler/cluster-info';
 import type { RegionInfo } from '#kit/scheduler/region-info';
 
-import { recount } from './cluster-model';
-
 /** The ids of the other regions, of their peers and of their own stores begin here. No case has such an id. */
 const FIRST_ID = 5_000_000;
 
@@ -23,8 +21,6 @@ const OTHER_KEYS = 2;
 
 /** All runs share the other regions, which are frozen. */
 const otherRegions: RegionInfo[] = [];
-/** The counters of the other regions that were used last. Most cases of a grade have the same number of them. */
-let counted = { count: 0, counters: recount([]) };
 
 /** Each has a peer on stores 1 and 2, whose counters become large, and one on another store. */
 function otherRegion(i: number): RegionInfo {
@@ -33,6 +29,19 @@ function otherRegion(i: number): RegionInfo {
   const regionEpoch = { version: 1 + (i % 20), confVer: 1 + (i % 13) };
   const region = { id: FIRST_ID + i, startKey: bound(i), endKey: bound(i + 1), regionEpoch, peers };
   return frozen({ region, leader: peers[0]!, term: 1 + (i % 11), pendingPeers: [peers[1]!], approximateSize: 10 });
+}
+
+/** The counters of the first `count` other regions. */
+function otherCounters(count: number): ReadonlyMap<number, StoreCounters> {
+  const counters = new Map([
+    [1, { regionCount: count, leaderCount: count, pendingCount: 0, regionSize: 10 * count }],
+    [2, { regionCount: count, leaderCount: 0, pendingCount: count, regionSize: 10 * count }],
+  ]);
+  for (let i = 0; i < Math.min(count, MANY); i++) {
+    const regionCount = Math.ceil((count - i) / MANY);
+    counters.set(FIRST_ID + i, { regionCount, leaderCount: 0, pendingCount: 0, regionSize: 10 * regionCount });
+  }
+  return counters;
 }
 
 export class CrowdedCluster {
@@ -53,8 +62,7 @@ export class CrowdedCluster {
   ) {
     while (otherRegions.length < count) otherRegions.push(otherRegion(otherRegions.length));
     this.others = otherRegions.slice(0, count);
-    if (counted.count !== count) counted = { count, counters: recount(this.others) };
-    this.otherCounters = counted.counters;
+    this.otherCounters = otherCounters(count);
     this.otherStores = [...this.otherCounters.keys()];
     // These calls come while the cluster is small, because a solution may look at all regions in each call.
     for (const info of this.others.slice(0, earlierCalls)) this.handle(info);

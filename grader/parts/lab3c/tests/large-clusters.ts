@@ -144,7 +144,12 @@ export async function heartbeatsAmongRegions(context: ScenarioContext): Promise<
   const count = 3 + padding(context, 'other regions');
   const at = (i: number): SampleOptions => ({ id: i + 1, range: rangeAt(i, count), pending: [2], confVer: 2, term: 2 });
   const cluster = await ReportedCluster.start(context, { regionsMax: 0 });
-  cluster.preload(Array.from({ length: count }, (_, i) => sampleInfo(at(i))));
+  const follower = { regionCount: count, leaderCount: 0, pendingCount: 0, regionSize: 10 * count };
+  const counters = [{ ...follower, leaderCount: count }, { ...follower, pendingCount: count }, follower];
+  cluster.preload(
+    Array.from({ length: count }, (_, i) => sampleInfo(at(i))),
+    counters,
+  );
   const expect = (isAccepted: boolean, property: Property, options: SampleOptions, why: string): void => {
     context.simulation.reportProgress();
     const info = sampleInfo(options);

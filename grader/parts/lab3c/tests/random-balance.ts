@@ -1,7 +1,7 @@
 /**
- * Goal: for any input the solution chooses a move that the rules allow, and balancing terminates. Method: compare
- * each decision on random inputs with the best of all allowed moves, which `bestMove` in balance-model.ts finds by
- * trying them all. Then let a random cluster execute the decisions.
+ * Goal: for any input the solution chooses a move that the rules allow, and balancing terminates. Method: check
+ * that each decision on random inputs is allowed, and has passed over no better source, region or target.
+ * Then let a random cluster execute the decisions.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { ALL_FIELDS } from '#grader/parts/scenarios/settings';
@@ -18,8 +18,8 @@ import { describeInput, describeMove, indented } from '#grader/parts/scenarios/d
 import { Draws } from '#grader/parts/scenarios/draws';
 import { ID_FACTOR, MAX_REPLICAS, SIZE_FACTOR } from '#grader/parts/scenarios/regions/settings';
 
-import { BALANCED_REGIONS_MAX, BalanceDecisions } from './balance-decisions';
-import { bestMove } from './balance-model';
+import { BALANCED_REGIONS_MAX, BEST, BalanceDecisions } from './balance-decisions';
+import { objectionTo } from './move-checks';
 import { REPORTS_SNAPSHOTS, variedInfo, variedStore } from './varied-info';
 
 const INPUTS = purpose('random inputs to balance');
@@ -50,12 +50,11 @@ export const randomBalance = gradedTest('lab3c', 'random-balance', {
     const decisions = await BalanceDecisions.start(context, { earlierCallsMax: MANY });
     for (const step of draws.steps('calls', CALLS)) {
       const input = drawInput(context, draws);
-      const expected = bestMove(input);
-      context.cover(expected === undefined ? 'no move' : 'a move');
       // If stores have the same size, or peers have the same role, each of the equally good moves is accepted.
       const why = 'The rules allow only the best moves for this input';
       const regionsMax = step % CROWDED_EVERY === 0 ? BALANCED_REGIONS_MAX : 0;
-      decisions.expectMove(input, expected, 'source and target', why, regionsMax);
+      const move = decisions.expectMove(input, BEST, 'source and target', why, regionsMax);
+      context.cover(move === undefined ? 'no move' : 'a move');
     }
   },
 });
@@ -158,11 +157,11 @@ function expectUseful(input: BalanceInput, move: RegionMove, last: RegionMove | 
 }
 
 function expectBalanced(context: ScenarioContext, input: BalanceInput): void {
-  const possible = bestMove(input, undefined, context.overlooked);
+  const objection = objectionTo(input, undefined, context.overlooked);
   check(
-    possible === undefined,
+    objection === undefined,
     'source and target',
-    () => `Expected ${describeMove(possible)}, found no move. The input:\n${indented(describeInput(input))}`,
+    () => `Found no move, although ${objection!.why}. The input:\n${indented(describeInput(input))}`,
   );
 }
 

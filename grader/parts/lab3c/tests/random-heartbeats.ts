@@ -1,8 +1,7 @@
 /**
  * Goal: after any history of a cluster, the scheduler's view matches the newest heartbeats. Method: random splits,
- * membership changes, elections and size changes, whose heartbeats are delayed and duplicated. Each result is compared
- * with a brute-force model, `ClusterModel`. It refuses a heartbeat if a known region with the same id or a shared key
- * has a higher version or confVer, or if the same region has a higher term. Otherwise it replaces these regions.
+ * membership changes, elections and size changes, whose heartbeats are delayed and duplicated. The test knows when each
+ * heartbeat was made. It is stale if it would replace one from after a later split, membership change or election.
  */
 import { gradedTest } from '#grader/catalogue/define-test';
 import { tidb } from '#grader/parts/scenarios/references';
@@ -10,12 +9,12 @@ import { check } from '#harness/scenario/check';
 import { MANY, PADDING, PADDING_MAX } from '#harness/scenario/padding';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { RegionInfo } from '#kit/scheduler/region-info';
+import { RegionTree } from '#kit/scheduler/region-tree';
 import { describeInfo, describeInfos, indented } from '#grader/parts/scenarios/describe';
 import { Draws } from '#grader/parts/scenarios/draws';
 import { EPOCH_OFFSET, EXTRA_PEERS, ID_FACTOR, SIZE_FACTOR } from '#grader/parts/scenarios/regions/settings';
 import { CLUSTER_INPUTS, KEY_PREFIX, TERM_OFFSET } from '#grader/parts/scenarios/settings';
 
-import { ClusterModel } from './cluster-model';
 import { RandomRegions } from './random-regions';
 import { ReportedCluster } from './reported-cluster';
 import { REPORTS_SNAPSHOTS, variedInfo } from './varied-info';
@@ -46,7 +45,8 @@ export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
   async run(context) {
     const draws = new Draws(context, HEARTBEATS);
     const cluster = await ReportedCluster.start(context, { regionsMax: PADDING_MAX, earlierCallsMax: MANY });
-    const model = new ClusterModel();
+    const accepted = new RegionTree();
+    const eras = new Map<RegionInfo, number>();
     const regions = new RandomRegions(draws);
     const inFlight: RegionInfo[] = [];
     const deliver = (info: RegionInfo): void => {
@@ -54,7 +54,10 @@ export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
       if (info.region.regionEpoch!.version < newest.region.regionEpoch!.version)
         context.cover('a delayed heartbeat of a region that was split');
       if (info.term < newest.term) context.cover('a heartbeat of a deposed leader');
-      report(cluster, model, variedInfo(context, info));
+      const [sent, era] = [variedInfo(context, info), regions.eraOf(info)];
+      eras.set(sent, era);
+      const isCurrent = accepted.replacedBy(sent.region).every((known) => eras.get(known)! <= era);
+      report(cluster, accepted, sent, isCurrent);
     };
     for (const _ of draws.steps('changes', STEPS)) {
       inFlight.push(...regions.change());
@@ -82,9 +85,8 @@ export const randomHeartbeats = gradedTest('lab3c', 'random-heartbeats', {
   },
 });
 
-function report(cluster: ReportedCluster, model: ClusterModel, info: RegionInfo): void {
-  const known = model.regions;
-  const expected = model.report(info);
+/** @param accepted the heartbeats that the scheduler must know */
+function report(cluster: ReportedCluster, accepted: RegionTree, info: RegionInfo, expected: boolean): void {
   const found = cluster.report(info);
   check(
     found === expected,
@@ -92,9 +94,10 @@ function report(cluster: ReportedCluster, model: ClusterModel, info: RegionInfo)
     () =>
       `Expected that this heartbeat is ${expected ? 'accepted' : 'refused, as stale'}:\n` +
       `${indented(describeInfo(info))}\n` +
-      `The scheduler knew\n${indented(describeInfos(known))}\nFound ${found}.`,
+      `The scheduler knew\n${indented(describeInfos(accepted.all()))}\nFound ${found}.`,
   );
+  if (expected) accepted.put(info);
   const when = `This heartbeat was ${expected ? 'accepted' : 'refused'}:\n${indented(describeInfo(info))}\n`;
-  cluster.expectRegions(model.regions, 'region heartbeats', when);
+  cluster.expectRegions(accepted.all(), 'region heartbeats', when);
   cluster.expectCounters('store counters', when);
 }

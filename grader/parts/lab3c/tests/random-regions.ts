@@ -16,7 +16,16 @@ export class RandomRegions {
   /** An added peer gets an id that no peer had before. */
   private nextPeerId = 100 * (REGIONS_MAX + 1);
 
+  /** The eras of all heartbeats except the first one. */
+  private readonly eras = new Map<RegionInfo, number>();
+  private lastEra = 0;
+
   constructor(private readonly draws: Draws) {}
+
+  /** When the region of a heartbeat last had a split, a membership change or an election, as a position in history. */
+  eraOf(info: RegionInfo): number {
+    return this.eras.get(info) ?? 0;
+  }
 
   /** All regions, sorted by start key. */
   get all(): readonly RegionInfo[] {
@@ -33,11 +42,8 @@ export class RandomRegions {
     if (what === 'split' && this.infos.length < REGIONS_MAX) return this.split(info);
     if (what === 'split' || what === 'change peers') return this.changePeers(info);
     if (what === 'elect') return this.elect(info);
-    return this.replace(info, {
-      ...info,
-      approximateSize: this.draws.between(1, 99),
-      pendingPeers: this.drawPending(info),
-    });
+    const next = { ...info, approximateSize: this.draws.between(1, 99), pendingPeers: this.drawPending(info) };
+    return this.inEraOf(info, this.replace(info, next));
   }
 
   /** Changes one property of a region. The sizes are few, so a region often returns to an earlier heartbeat. */
@@ -51,11 +57,19 @@ export class RandomRegions {
       { term: term + 1 },
       { region: { ...region, regionEpoch } },
     ]);
-    return this.replace(info, { ...info, ...change });
+    const next = this.replace(info, { ...info, ...change });
+    return 'term' in change || 'region' in change ? next : this.inEraOf(info, next);
   }
 
+  private inEraOf(info: RegionInfo, heartbeats: readonly RegionInfo[]): readonly RegionInfo[] {
+    for (const each of heartbeats) this.eras.set(each, this.eraOf(info));
+    return heartbeats;
+  }
+
+  /** The new states begin a new era. */
   private replace(info: RegionInfo, ...next: readonly RegionInfo[]): readonly RegionInfo[] {
     this.infos = this.infos.flatMap((other) => (other === info ? next : [other]));
+    for (const each of next) this.eras.set(each, ++this.lastEra);
     return next;
   }
 
@@ -102,7 +116,10 @@ export class RandomRegions {
   private elect(info: RegionInfo): readonly RegionInfo[] {
     const leader = this.draws.oneOf(info.region.peers);
     const deposed = { ...info, approximateSize: this.draws.between(1, 99) };
-    return [...this.replace(info, { ...info, leader, term: info.term + 1, pendingPeers: [] }), deposed];
+    return [
+      ...this.replace(info, { ...info, leader, term: info.term + 1, pendingPeers: [] }),
+      ...this.inEraOf(info, [deposed]),
+    ];
   }
 
   private drawPending({ region, leader }: RegionInfo): readonly Peer[] {

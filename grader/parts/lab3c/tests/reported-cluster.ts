@@ -2,15 +2,15 @@ import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-ra
 import { copyBytes } from '#kit/bytes';
 import { type ScriptedCode, loadCode } from '#grader/parts/scenarios/raft/scripted-node';
 import type { CheckSubject } from '#harness/verdict/subject';
-import { compareLists } from '#harness/checkers/compare';
+import { compareLists, compareValues } from '#harness/checkers/compare';
 import { equalValues, printBoth } from '#harness/checkers/difference';
 import { type Mismatch, check, checkSame } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { MANY, padding } from '#harness/scenario/padding';
 import type { Property } from '#harness/verdict/property';
 import type { SubjectNotes } from '#harness/scenario/subject-notes';
-import { ClusterInfo, type StoreCounters } from '#kit/scheduler/cluster-info';
-import type { RegionInfo } from '#kit/scheduler/region-info';
+import { ClusterInfo, type StoreCounters, countersOf } from '#kit/scheduler/cluster-info';
+import { type RegionInfo, isPending } from '#kit/scheduler/region-info';
 import { type SampleOptions, sampleInfo } from '#kit/scheduler/testing/sample-info';
 import {
   describeContent,
@@ -26,8 +26,8 @@ import type { Modules } from '#harness/simulation/modules';
 import { frozen, share } from '#harness/simulation/own-data';
 import { returns } from '#harness/trace/facts';
 
-import { recount } from './cluster-model';
 import { CrowdedCluster } from './crowded-cluster';
+import { peersByStore } from './store-peers';
 
 type HeartbeatModule = Modules['#labs/lab3c/region-heartbeat'];
 
@@ -86,10 +86,13 @@ export class ReportedCluster {
     return cluster;
   }
 
-  /** Sets the view as if these heartbeats had been accepted, without calling the solution. */
-  preload(infos: readonly RegionInfo[]): void {
+  /**
+   * Sets the view as if these heartbeats had been accepted, without calling the solution.
+   * @param counters those of the stores 1, 2, …
+   */
+  preload(infos: readonly RegionInfo[], counters: readonly StoreCounters[]): void {
     for (const info of infos) this.cluster.regions.put(frozen(info));
-    for (const [storeId, counters] of recount(infos)) this.cluster.counters.set(storeId, counters);
+    for (const [i, each] of counters.entries()) this.cluster.counters.set(i + 1, each);
   }
 
   /** The known regions, formatted one per line. */
@@ -228,20 +231,41 @@ export class ReportedCluster {
 
   /** Checks that the counters equal the sums over the known regions. */
   expectCounters(property: Property, when: string): void {
-    checkLines(plainCounters(this.cluster.counters), recount(this.cluster.regions.all()), property, {
-      print: describeCounters,
-      message: (wanted, found) =>
-        `${sentence(when)}The scheduler knows\n${indented(this.regions)}\n` +
-        `Expected the counters\n${indented(wanted)}\nFound:\n${indented(found)}`,
-    });
+    this.checkCounters(property, () => `${sentence(when)}The scheduler knows\n${indented(this.regions)}\n`);
   }
 
   /** Like `expectCounters`, but the message does not list the regions. */
   expectSums(when: string): void {
-    checkLines(plainCounters(this.cluster.counters), recount(this.cluster.regions.all()), 'store counters', {
-      print: describeCounters,
-      message: (wanted, found) => `${when}. Expected the counters\n${indented(wanted)}\nFound:\n${indented(found)}`,
-    });
+    this.checkCounters('store counters', () => `${when}. `);
+  }
+
+  private checkCounters(property: Property, lead: () => string): void {
+    for (const [storeId, peers] of peersByStore(this.cluster)) {
+      const counters = countersOf(this.cluster, storeId);
+      const expect = (field: keyof StoreCounters, meaning: string, wanted: number): void =>
+        check(
+          counters[field] === wanted,
+          property,
+          () =>
+            `${lead()}Expected that ${field} of store ${storeId} is ${meaning}, ${wanted}. Found:\n` +
+            indented(`store ${storeId}: ${describeStore(counters)}`),
+          () => ({
+            comparison: compareValues(wanted, counters[field], `${field} of store ${storeId}`),
+          }),
+        );
+      expect('regionCount', 'the number of its peers', peers.length);
+      expect('leaderCount', 'the number of its leaders', peers.filter(({ id, info }) => id === info.leader.id).length);
+      expect(
+        'pendingCount',
+        'the number of its pending peers',
+        peers.filter(({ id, info }) => isPending(info, id)).length,
+      );
+      expect(
+        'regionSize',
+        'the size of its regions',
+        peers.reduce((sum, { info }) => sum + info.approximateSize, 0),
+      );
+    }
   }
 
   /** Checks what the scheduler knows of one region. */
