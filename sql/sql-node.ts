@@ -6,6 +6,7 @@ import { AutoIdAllocator } from './catalogue/auto-id-allocator';
 import { SchemaNode, type SqlRuntime } from './catalogue/schema-node';
 import type { SchemaTimes } from './catalogue/schema-times';
 import { SchemaUpkeep } from './catalogue/schema-upkeep';
+import { PARTS_LEVEL } from './catalogue/stored-schema';
 import { BoundedCache } from './limits/bounded-cache';
 import { type MemoryLimits, ServerMemory, memoryLimits } from './limits/server-memory';
 import type { ParsedStatement } from './parser/definition-nodes';
@@ -24,6 +25,8 @@ export interface SqlNodeOptions {
   readonly now: () => number;
   /** Receives the errors of background work. */
   readonly log: (message: string) => void;
+  /** The version of TypeKV, for the lease. Default: none, as in a simulation. */
+  readonly release?: string;
   /** Default: `SCHEMA_TIMES`. */
   readonly times?: SchemaTimes;
   /** Default: `memoryLimits()`. */
@@ -37,10 +40,13 @@ export class SqlNode {
   private readonly parsed: BoundedCache<string, ParsedStatement>;
   private lastId = 0;
 
-  constructor({ client, runtime, times, now, log, limits = memoryLimits() }: SqlNodeOptions) {
+  constructor({ client, runtime, times, now, log, release, limits = memoryLimits() }: SqlNodeOptions) {
     this.memory = new ServerMemory(limits);
     this.parsed = new BoundedCache(this.memory.recentTrees);
-    const node = new SchemaNode(client, runtime, times, productionPacing(runtime));
+    const node = new SchemaNode(client, runtime, times, productionPacing(runtime), {
+      featureLevel: PARTS_LEVEL,
+      release,
+    });
     const [upkeep, ids] = [new SchemaUpkeep(node, log), new AutoIdAllocator(client)];
     this.shared = {
       node,

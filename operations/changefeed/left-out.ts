@@ -6,7 +6,7 @@ import { DATA_COLUMN_FAMILIES } from '#kit/column-family';
 import { Unavailable } from '#kit/unavailable';
 import type { ClusterClient } from '#server/connect/cluster-client';
 import { RawData } from '#server/connect/raw-data';
-import { SCHEMA_KEY, decodeSchema } from '#sql/catalogue/schema';
+import { loadSchema } from '#sql/catalogue/schema-storage';
 
 import type { ChangeSink } from './follow';
 
@@ -48,9 +48,8 @@ async function checkNothingLeftOut(source: ClusterClient): Promise<void> {
 }
 
 async function hasTables(source: ClusterClient): Promise<boolean> {
-  const { tables, views = [] } = decodeSchema(
-    await source.transactions({ keyPrefix: SQL_PREFIX }).getNewest(SCHEMA_KEY),
-  );
+  const { schema } = await loadSchema(await source.transactions({ keyPrefix: SQL_PREFIX }).begin());
+  const { tables, views = [] } = schema;
   return tables.length + views.length > 0;
 }
 

@@ -13,7 +13,8 @@ import type { Table } from '#kit/sql/table';
 import type { Value } from '#kit/sql/value';
 import { rangeOfPrefix } from '#kit/store/key-range';
 import { Unavailable } from '#kit/unavailable';
-import { SCHEMA_KEY, DEFAULT_DATABASE, decodeSchema, findTable } from '#sql/catalogue/schema';
+import { DEFAULT_DATABASE, findTable } from '#sql/catalogue/schema';
+import { type LoadedSchema, loadSchema } from '#sql/catalogue/schema-storage';
 import type { readRow } from '#sql/rows/read-row';
 
 import type { ChangeLines } from './key-lines';
@@ -22,7 +23,7 @@ import type { ChangeLines } from './key-lines';
 export async function openTable(source: ClusterClient, name: string, solution: string): Promise<TableRows> {
   const client = source.transactions({ keyPrefix: SQL_PREFIX });
   const [database, table] = name.includes('.') ? (name.split('.', 2) as [string, string]) : [DEFAULT_DATABASE, name];
-  const schema = decodeSchema(await client.getNewest(SCHEMA_KEY));
+  const { schema } = await loadSchema(await client.begin());
   const found = findTable(schema, database, table);
   if (found === undefined) {
     const names = schema.tables.map((each) => `${each.database}.${each.name}`).join(', ');
@@ -61,6 +62,7 @@ export class TableRows implements ChangeLines {
   readonly name: string;
   /** The table that has taken the place of this one. Its rows are in another key range. */
   private successor: Table | undefined;
+  private loaded: LoadedSchema | undefined;
 
   constructor(
     private readonly client: TransactionClient,
@@ -73,7 +75,8 @@ export class TableRows implements ChangeLines {
 
   /** Reads the newest definition of the table. A row that was written before a column existed has its default value. */
   async refresh(): Promise<void> {
-    const schema = decodeSchema(await this.client.getNewest(SCHEMA_KEY));
+    this.loaded = await loadSchema(await this.client.begin(), this.loaded);
+    const { schema } = this.loaded;
     const { id, firstId = id, database, name } = this.table;
     const newest = schema.tables.find((table) => table.id === id);
     // If the table was dropped, keep its last definition: the deletions of its rows still have to be decoded.
@@ -84,7 +87,7 @@ export class TableRows implements ChangeLines {
   async checkComplete(timestamp: bigint): Promise<void> {
     if (this.successor === undefined) return;
     const { id, firstId = id, version, database, name } = this.table;
-    const schema = decodeSchema(await (await this.client.beginAt(timestamp)).get(SCHEMA_KEY));
+    const { schema } = await loadSchema(await this.client.beginAt(timestamp), this.loaded);
     if (schema.version < version || schema.tables.some((table) => table.id === id)) return;
     throw new UsageError(
       this.successor.firstId === firstId

@@ -9,8 +9,10 @@ import { GaveUp } from '#server/system/waiting';
 import { isLoopback } from '#server/directory/security-files';
 import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
+import { VERSION } from '#grader/version';
 import { SqlError } from '#kit/sql/errors';
 import { Unavailable } from '#kit/unavailable';
+import { untilNoOldServer } from '#sql/catalogue/old-servers';
 import type { Action } from '#cli/commands';
 import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { type OptionRule, type OptionRules, always } from '#cli/option-rules';
@@ -96,6 +98,7 @@ async function serve(flags: SqlFlags): Promise<ExitCode> {
   const server = new code.SqlServer({
     ...data,
     runtime,
+    release: VERSION,
     now: Date.now,
     log: printErrorUnwrapped,
     connectionsMax: () => THIS_SYSTEM.connectionsMax(),
@@ -106,7 +109,8 @@ async function serve(flags: SqlFlags): Promise<ExitCode> {
   });
   const starting = { what: 'the cluster to send the schema' };
   const advice = [SEE_STATUS, ...clientHint(flags)].join('\n');
-  await waitFor(server.start(listen), () => starting, { say: printError, advice }).catch((error: Error) => {
+  const started = untilNoOldServer({ client: data.client, runtime }).then(() => server.start(listen));
+  await waitFor(started, () => starting, { say: printError, advice }).catch((error: Error) => {
     if (error instanceof GaveUp) throw new UsageError(error.message);
     if (error instanceof Unavailable) throw new UsageError(`The server cannot start: ${error.message}. ${advice}`);
     throw error instanceof SqlError ? new UsageError(`${error.message}.`) : error;

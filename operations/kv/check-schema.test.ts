@@ -1,6 +1,9 @@
-import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
+import { Readable } from 'node:stream';
 
-import { entryLine } from './dump-format';
+import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
+import { decodeSchema } from '#sql/catalogue/schema';
+
+import { type DumpEntry, entryLine } from './dump-format';
 import { DumpReader } from './dump-reader';
 
 const HEADER = { typekv: 2 };
@@ -41,4 +44,34 @@ test.each([
 test('deep nesting is refused, in a line and in its schema', () => {
   expect(() => read(`{"typekv":${NESTED}}`)).toThrow(REFUSED);
   expect(() => readSchema(`{"later":${NESTED},${JSON.stringify(SCHEMA).slice(1)}`)).toThrow(REFUSED);
+});
+
+describe('a schema in parts', () => {
+  const { tables: _, ...FIELDS } = { ...SCHEMA, nextTableId: 20 };
+  const HEAD = { ...FIELDS, rowFormat: 'features 4;', parts: { 'tables/1': 1, 'tables/0': 1 } };
+  const OTHER = { ...TABLE, id: 16, name: 'u' };
+  const part = (...items: unknown[]): object => ({ version: 1, items });
+
+  async function entriesOf(values: Record<string, unknown>): Promise<DumpEntry[]> {
+    const lines = Object.entries(values).map(([key, value], i) =>
+      entryLine(HEADER, i + 1, { space: 'schema', key: bytesOf(key), value: bytesOf(JSON.stringify(value)) }),
+    );
+    const text = `${JSON.stringify(HEADER)}\n${lines.join('')}{"entries":${lines.length}}\n`;
+    return Array.fromAsync(new DumpReader().read(Readable.from([bytesOf(text)])), ({ entry }) => entry);
+  }
+
+  test('is read as one entry, without the parts that its head does not name', async () => {
+    const entries = await entriesOf({ '': HEAD, '/tables/0': part(TABLE), '/tables/1': part(OTHER), '/views/0': 0 });
+    expect(entries.map(({ value }) => decodeSchema(value))).toEqual([{ ...FIELDS, tables: [OTHER, TABLE] }]);
+  });
+
+  test.each([
+    { '': HEAD, '/tables/0': part(TABLE) },
+    { '': HEAD, '/tables/0': part(TABLE), '/tables/1': part(TABLE) },
+    { '': HEAD, '/tables/0': part(TABLE), '/tables/1': null },
+    { '': HEAD, '/tables/0': part(TABLE), '/tables/1': { version: 1 } },
+    { '': { ...HEAD, parts: undefined } },
+  ])('is refused if a part is missing or damaged: case %#', async (values) => {
+    await expect(entriesOf(values)).rejects.toThrow(REFUSED);
+  });
 });

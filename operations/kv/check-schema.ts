@@ -73,20 +73,25 @@ function schemaShape({ nextTableId }: Schema): Check {
   });
 }
 
-/** @throws UsageError if the bytes are no schema */
-export function checkSchema(bytes: Uint8Array): void {
+/** Call it before you parse an entry of the schema. @throws UsageError if its JSON is nested too deeply */
+export function checkDepth(bytes: Uint8Array): void {
   if (measureJson(new TextDecoder().decode(bytes)).levels > LEVELS_MAX)
     throw new UsageError(`its schema of SQL has more than ${LEVELS_MAX} levels`);
-  const schema = parseSchema(bytes);
+}
+
+/** @throws UsageError if the bytes are no whole schema */
+export function checkSchema(bytes: Uint8Array): void {
+  const schema = parsedSchema(() => decodeSchema(bytes));
   const why = whyInvalid(schema, schemaShape(schema));
   if (why !== undefined) throw new UsageError(`its schema of SQL is damaged: ${why}`);
   if (new Set(schema.tables.map(({ id }) => id)).size < schema.tables.length)
     throw new UsageError('two tables in its schema of SQL have the same id');
 }
 
-function parseSchema(bytes: Uint8Array): Schema {
+/** @throws UsageError if `parse` throws */
+export function parsedSchema<Result>(parse: () => Result): Result {
   try {
-    return decodeSchema(bytes);
+    return parse();
   } catch {
     throw new UsageError('its value is not a schema of SQL');
   }

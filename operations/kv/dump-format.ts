@@ -38,7 +38,8 @@ const LINE_ITEMS_MAX = 100;
 /**
  * The key spaces of transactions, besides that of `kv txn`:
  *
- * - `schema`: the definitions of all databases and tables. It is the first entry, and its key is empty.
+ * - `schema`: the definitions of all databases and tables. It is the first entry, and its key is empty. The parts of a
+ *   large schema follow it: see `sql/catalogue/schema-parts.ts`.
  * - `sql`: rows, index entries and counters, with the keys of `kit/sql/keys`.
  * - `reserved`: the keys from `RESERVED_KEYS_START` on, whole.
  */

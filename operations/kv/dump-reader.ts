@@ -1,9 +1,9 @@
 import { UsageError } from '#grader/usage-error';
-import { equalBytes } from '#kit/bytes';
+import { EMPTY_BYTES, equalBytes } from '#kit/bytes';
 import { quantity } from '#kit/quantity';
 
-import { checkSchema } from './check-schema';
 import { type DumpEntry, type DumpHeader, type EntryLine, checksumOf, parseDumpLine } from './dump-format';
+import { ExportedSchema } from './exported-schema';
 import { type Line, linesOf, decodeLine } from './text-lines';
 
 export interface NumberedEntry {
@@ -23,16 +23,20 @@ export class DumpReader {
   /** Whether the export's last line was read. */
   isComplete = false;
   private previous: DumpEntry | undefined;
-  private hasSchema = false;
+  private schema: ExportedSchema | undefined;
 
   /**
-   * The entries of a whole export, each with the number of its line.
+   * The entries of a whole export, each with the number of its line. A schema in parts comes as one entry, with the line
+   * of its last part.
    * @throws UsageError at the first line that is wrong, or if the export is not complete
    */
   async *read(source: AsyncIterable<Uint8Array>): AsyncGenerator<NumberedEntry> {
     for await (const line of linesOf(source)) {
+      const before = this.schema?.value;
       const entry = this.take(line);
-      if (entry !== undefined) yield { entry, line: line.number };
+      const value = this.schema?.value;
+      if (value !== before) yield { entry: { space: 'schema', key: EMPTY_BYTES, value: value! }, line: line.number };
+      else if (entry !== undefined && entry.space !== 'schema') yield { entry, line: line.number };
     }
     if (this.header === undefined) throw new UsageError('the input is empty');
     if (!this.isComplete)
@@ -65,6 +69,7 @@ export class DumpReader {
     if ((this.header === undefined) !== (line.kind === 'header'))
       throw new UsageError(this.header ? 'it is a second first line' : 'it is not the first line of an export');
     if (line.kind === 'entry') return this.takeEntry(line);
+    this.schema?.checkComplete();
     if (line.kind === 'header') this.header = line;
     else if (line.entries === this.entries) this.isComplete = true;
     else
@@ -79,12 +84,17 @@ export class DumpReader {
     const { entry } = line;
     if (this.header!.typekv > 1) this.checkPlace(line);
     else this.checkFirstVersion(line);
-    if (entry.space === 'schema' ? this.entries > 0 : entry.space === 'sql' && !this.hasSchema)
-      throw new UsageError('the schema of SQL must be the first entry');
-    if (entry.space === 'schema') checkSchema(entry.value);
-    this.hasSchema ||= entry.space === 'schema';
+    this.checkSchema(entry);
     this.entries++;
     return (this.previous = entry);
+  }
+
+  private checkSchema(entry: DumpEntry): void {
+    if (entry.space === 'schema' && this.entries === 0) this.schema = new ExportedSchema(entry.value);
+    else if (entry.space === 'schema' && this.previous?.space === 'schema') this.schema!.addPart(entry);
+    else if (entry.space === 'schema' || (entry.space === 'sql' && this.schema === undefined))
+      throw new UsageError('the schema of SQL must be the first entry');
+    else this.schema?.checkComplete();
   }
 
   private checkPlace({ entry, number, crc }: EntryLine): void {

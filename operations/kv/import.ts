@@ -64,9 +64,9 @@ export async function importData(
     const total = input.isRepeatable ? await checkAll(input, skip, writer) : undefined;
     for await (const { entry, line } of checkedEntries(reader, input.read())) {
       if (input.isTyped !== true) showCount('Importing', reader.entries - 1, 'entries', total);
-      if (entry.space === 'schema') await writer.beginTables(entry.value, reader.header!, line <= skip);
+      if (entry.space === 'schema') await writer.beginTables(entry.value, reader, line <= skip);
       // The first entry has confirmed the header with its checksum, and its tables are not refused.
-      if (reader.entries === 1) await writer.catchUp(reader.header!);
+      if (reader.entries === 1 || entry.space === 'schema') await writer.catchUp(reader.header!);
       if (line <= skip) writer.skip({ entry, line });
       else if (entry.space !== 'schema') await writer.add(entry, line);
     }
@@ -128,11 +128,12 @@ class ImportWriter {
   }
 
   /** @param isResumed whether an earlier import has written some of the rows */
-  async beginTables(schema: Uint8Array, { timestamp = '' }: DumpHeader, isResumed: boolean): Promise<void> {
+  async beginTables(schema: Uint8Array, { header, entries }: DumpReader, isResumed: boolean): Promise<void> {
+    const { timestamp = '' } = header!;
     const tables = new TableImport({ client: this.transactions(SQL_PREFIX), runtime }, decodeSchema(schema), timestamp);
     await this.repeat(() => tables.begin(isResumed));
     this.tables = tables;
-    if (!isResumed) this.entries++;
+    if (!isResumed) this.entries += entries;
   }
 
   /**

@@ -9,9 +9,9 @@ import { nodesBehind } from '#labs/lab6b/nodes-behind';
 import type { Interruption } from '#sql/executor/interruption';
 
 import {
-  checkServerLevels,
   hasOverdue,
   isAnyBehind,
+  liveLeases,
   startTimeMs,
   readLeases,
   readLeasesNow,
@@ -19,9 +19,11 @@ import {
   untilLoaded,
 } from './leases';
 import { nameChanges, unblocksNames } from './name-changes';
+import { refuseOldServers } from './old-servers';
 import { withFormat } from './row-format';
-import { SCHEMA_KEY, encodeSchema, isSameValue } from './schema';
-import { type SchemaNode, readSchema } from './schema-node';
+import { isSameValue } from './schema';
+import type { SchemaNode } from './schema-node';
+import { belongsInParts, storeSchema } from './schema-storage';
 
 export interface ChangeOptions {
   /** Ends the wait for other nodes. */
@@ -44,7 +46,7 @@ export interface ChangeOptions {
  * @param edit returns the new schema, without its version; the same object if nothing changes. It may be called several
  *   times
  * @throws what `edit` throws; SqlError ER_LOCK_WAIT_TIMEOUT if a node keeps an old definition for too long;
- *   ER_NOT_SUPPORTED_YET if a running server is too old
+ *   ER_NOT_SUPPORTED_YET if a running server is too old, or the schema too large
  */
 export function changeSchema(
   node: SchemaNode,
@@ -98,7 +100,8 @@ async function attempt(
   { write, commit = (transaction) => transaction.commit(), onCommit, isFirst = false }: ChangeOptions,
 ): Promise<boolean> {
   const transaction = await node.client.begin();
-  const old = await readSchema(transaction);
+  const loaded = await node.readSchema(transaction);
+  const old = loaded.schema;
   const edited = edit(old);
   if (edited === old) {
     transaction.rollback();
@@ -108,7 +111,8 @@ async function attempt(
   const changed = old.tables.filter((table) => !isSameValue(table, tables.get(table.id)));
   const leases = await readLeases(transaction);
   const now = { nowMs: startTimeMs(transaction), commitMs: node.times.commitMs };
-  checkServerLevels(leases, now.nowMs);
+  // A statement that has begun must be able to end. Otherwise its tables would stay blocked or locked.
+  if (isFirst) refuseOldServers(leases, now.nowMs);
   // For a node that is behind, a name may still mean a table or view from which an earlier version has taken it.
   const opensName = nameChanges(old, edited).given.length > 0 || unblocksNames(old, edited);
   const isNameUnsafe = opensName && isAnyBehind(leases, old.version, now.nowMs);
@@ -118,7 +122,8 @@ async function attempt(
     return false;
   }
   if (write !== undefined) await write(transaction, edited);
-  transaction.put(SCHEMA_KEY, encodeSchema(withFormat({ ...edited, version: old.version + 1 })));
+  const inParts = belongsInParts(loaded, liveLeases(leases, now.nowMs, now.commitMs));
+  storeSchema(transaction, withFormat({ ...edited, version: old.version + 1 }), loaded, inParts);
   const outcome = await commit(transaction);
   if (outcome.kind === 'unknown')
     throw new OutcomeUnknown('the change of the schema has no answer: it may have taken effect');

@@ -3,10 +3,9 @@ import { ClientTransaction } from '#cluster/client/transactions/client-transacti
 import { Unavailable } from '#kit/unavailable';
 import { twoServers } from '#sql/session/testing/two-servers';
 
-import { OPEN_END_MS, REGION_UNAVAILABLE, endOverdueLeases, leaseKey, putLease, readLeasesNow } from './leases';
+import { OPEN_END_MS, REGION_UNAVAILABLE, endOverdueLeases, readLeasesNow } from './leases';
 import { FIRST_SCHEMA } from './schema';
 import { SCHEMA_TIMES } from './schema-times';
-import { FEATURE_LEVEL } from './stored-schema';
 import { TableImport } from './table-import';
 
 const { leaseMs } = SCHEMA_TIMES;
@@ -24,26 +23,13 @@ async function setUp() {
   return { ...servers, access, openEnds };
 }
 
-test.each(['stops', 'dies'])('no lease is open-ended beside a server of 0.11.0, until that one %s', async (end) => {
-  const { clock, first, pass, openEnds } = await setUp();
+test('a query of one key needs no timestamp once the leases are open-ended', async () => {
+  const { first, openEnds } = await setUp();
   const { run } = first.connect();
-  const isTimestampNeeded = async (): Promise<boolean> => {
-    await run(QUERY);
-    const begin = jest.spyOn(first.client, 'begin').mockClear();
-    await run(QUERY);
-    return begin.mock.calls.length > 0;
-  };
-  const state = async () => [await openEnds(), await isTimestampNeeded()];
-  expect(await state()).toEqual([2, false]);
-
-  const old = { node: 'old', version: 99, older: {}, expiresAtMs: clock.now() + leaseMs, featureLevel: FEATURE_LEVEL };
-  await clock.run(first.client.run(async (transaction) => putLease(transaction, old)));
-  await pass(leaseMs / 2);
-  expect(await state()).toEqual([0, true]);
-
-  if (end === 'stops') await clock.run(first.client.run(async (transaction) => transaction.delete(leaseKey('old'))));
-  await pass(end === 'stops' ? leaseMs / 2 - 1_000 : leaseMs);
-  expect(await state()).toEqual([2, false]);
+  const begin = jest.spyOn(first.client, 'begin');
+  await run(QUERY);
+  begin.mockClear();
+  expect([await run(QUERY), begin.mock.calls.length, await openEnds()]).toEqual(['10', 0, 2]);
 });
 
 test('a server ends the lease of a dead one, but not before its fence', async () => {

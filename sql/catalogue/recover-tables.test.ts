@@ -23,6 +23,8 @@ import { TestSession } from '#sql/testing/memory-sql';
 
 import { recoverTables } from './recover-tables';
 import { SCHEMA_KEY, decodeSchema, encodeSchema } from './schema';
+import { partKey } from './schema-parts';
+import { WHOLE_BYTES_MAX, loadSchema } from './schema-storage';
 import { TableImport } from './table-import';
 
 const userKey = (key: Uint8Array): Uint8Array => concatBytes(SQL_PREFIX, key);
@@ -72,7 +74,7 @@ function run(...statements: readonly string[]): Promise<string> {
 }
 
 async function storedSchema(): Promise<Schema> {
-  return decodeSchema(await client.getNewest(SCHEMA_KEY));
+  return (await loadSchema(await client.begin())).schema;
 }
 
 /** Gives a range its earlier content, and recovers. @returns the names of the tables to rebuild */
@@ -212,5 +214,25 @@ describe("the manual's way to rebuild a table", () => {
     expect(await run('SELECT mail FROM members GROUP BY mail HAVING COUNT(*) > 1')).toBe('b');
     await run("UPDATE members SET mail = 'c' WHERE id = 3");
     expect(await run('ALTER TABLE members DROP INDEX by_mail, ADD UNIQUE by_mail (mail)', BY_INDEX)).toBe('1, 2, 3');
+  });
+});
+
+describe('with a schema in parts', () => {
+  const PART = under(partKey('tables/0'));
+  const HEAD = { start: under(SCHEMA_KEY).start, end: under(partKey('')).start };
+
+  beforeEach(async () => {
+    await run(`CREATE VIEW large AS SELECT '${'x'.repeat(WHOLE_BYTES_MAX)}' AS x`, 'CREATE DATABASE other');
+    earlier = await contentOf(store.engine);
+    await run('RENAME TABLE notes TO memos');
+  });
+
+  test.each<[string, KeyRange, string[], string]>([
+    ['rows', ROWS, ['members'], 'large, members, memos'],
+    ['a part', PART, ['members', 'notes'], 'large, members, notes'],
+    ['the head', HEAD, ['members', 'notes'], 'large, members, notes'],
+  ])('the loss of the last writes of %s leaves a schema that can change', async (_, range, named, shown) => {
+    expect(await setBack(range)).toEqual(named);
+    expect(await run('ALTER TABLE members ADD age INT', 'CREATE DATABASE third', 'SHOW TABLES')).toBe(shown);
   });
 });

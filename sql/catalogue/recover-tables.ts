@@ -15,7 +15,16 @@ import type { Table } from '#kit/sql/table';
 import { contains, overlaps, rangeOfPrefix } from '#kit/store/key-range';
 
 import { counterKey } from './auto-id-allocator';
-import { FIRST_SCHEMA, INDEX_ID_MAX, SCHEMA_KEY, decodeSchema, encodeSchema } from './schema';
+import { FIRST_SCHEMA, INDEX_ID_MAX, SCHEMA_KEY, encodeSchema } from './schema';
+import {
+  type SchemaHead,
+  type SchemaPart,
+  decodePart,
+  decodeWholeOrHead,
+  isHead,
+  joinSchema,
+  partKey,
+} from './schema-parts';
 import { importKey, tableKeyOf } from './table-import';
 
 export interface RecoveredTables {
@@ -48,7 +57,8 @@ export async function recoverTables(engine: Engine, listed: readonly KeyRange[])
     const schemas = await possibleSchemas(reader);
     const doubted = [...listed, ...(await rangesOfDependentLocks(reader, listed))];
     const hasKey = (key: Uint8Array): boolean => isListed(doubted, concatBytes(SQL_PREFIX, key));
-    const isSchemaInDoubt = hasKey(SCHEMA_KEY) && (schemas.committed !== undefined || used.size > 0);
+    const hasSchemaKey = doubted.some((range) => overlaps(range, storedRange(SCHEMA_KEY)));
+    const isSchemaInDoubt = hasSchemaKey && (schemas.committed !== undefined || used.size > 0);
 
     const surplus = isSchemaInDoubt ? [] : await surplusCopies(reader, schemas);
     const batch = [...schemaWrites(schemas, used, surplus), ...(await importDeletions(reader))];
@@ -90,16 +100,38 @@ interface PossibleSchemas {
 
 async function possibleSchemas(reader: EngineSnapshot): Promise<PossibleSchemas> {
   const newestIn = async (cf: 'lock' | 'write'): Promise<StoredSchema | undefined> => {
-    for await (const { value } of entriesUnder(reader, cf, SCHEMA_KEY)) {
+    for await (const { sqlKey, value } of entriesUnder(reader, cf, SCHEMA_KEY)) {
+      if (!equalBytes(sqlKey, SCHEMA_KEY)) break;
       const record = unlessDamaged(() => (cf === 'lock' ? decodeLock(value) : decodeWrite(value)));
       if (record?.kind !== WriteKind.Put) continue;
       const key = versionKey(STORED_SCHEMA_KEY, record.startTimestamp);
       const bytes = await reader.get('default', key);
-      return bytes && unlessDamaged(() => ({ key, schema: decodeSchema(bytes) }));
+      const stored = bytes && unlessDamaged(() => decodeWholeOrHead(bytes));
+      return stored && { key, schema: isHead(stored) ? await joinSurvivingParts(reader, stored) : stored };
     }
     return undefined;
   };
   return { committed: await newestIn('write'), locked: await newestIn('lock') };
+}
+
+/**
+ * A part can be in another region than the head, and so from another moment. If the version that the head names is
+ * lost, the newest one stands in for it. Values suffice for this search, because a rollback deletes its value.
+ */
+async function joinSurvivingParts(reader: EngineSnapshot, head: SchemaHead): Promise<Schema> {
+  const parts = new Map<string, SchemaPart>();
+  for (const [name, version] of Object.entries(head.parts)) {
+    const key = partKey(name);
+    for await (const { sqlKey, value } of entriesUnder(reader, 'default', key)) {
+      if (!equalBytes(sqlKey, key)) break;
+      const part = unlessDamaged(() => decodePart(value));
+      if (part !== undefined && (part.version === version || !parts.has(name))) parts.set(name, part);
+      if (part?.version === version) break;
+    }
+  }
+  // No table may be newer than its schema. Otherwise all servers would seem to be behind forever.
+  const version = Math.max(head.version, ...Array.from(parts.values(), (part) => part.version));
+  return joinSchema({ ...head, version }, parts);
 }
 
 /**
@@ -128,7 +160,10 @@ async function countRows(reader: EngineSnapshot, id: number): Promise<number> {
   return rows;
 }
 
-/** Changes the schemas in place. No server has read them, because the new cluster refuses the old clients. */
+/**
+ * Changes the schemas in place, and stores each as one value. No server has read them, because the new cluster refuses
+ * the old clients.
+ */
 function schemaWrites(
   { committed, locked }: PossibleSchemas,
   used: UsedIds,
@@ -150,7 +185,8 @@ function schemaWrites(
 }
 
 function recoveredSchema(schema: Schema, used: UsedIds, surplus: readonly number[]): Schema {
-  const nextTableId = [...used.keys()].reduce((next, id) => Math.max(next, id + 1), schema.nextTableId);
+  const ids = [...used.keys(), ...schema.tables.map(({ id }) => id)];
+  const nextTableId = ids.reduce((next, id) => Math.max(next, id + 1), schema.nextTableId);
   const tables = schema.tables.map((table): Table => {
     const nextIndexId = Math.max(table.nextIndexId, (used.get(table.id) ?? 0) + 1);
     return { ...table, nextIndexId };

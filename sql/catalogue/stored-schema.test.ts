@@ -26,7 +26,7 @@ test.each([
 
 test('a server refuses a schema of a later level by name, and storing it again keeps its mark', async () => {
   const data = await memoryData();
-  const later = json({ ...FIRST_SCHEMA, rowFormat: 'features 4;' });
+  const later = json({ ...FIRST_SCHEMA, rowFormat: 'features 5;' });
   await data.client.run(async (transaction) => transaction.put(SCHEMA_KEY, later));
   await expect(new TestSession(new SqlNode(data)).run('SHOW TABLES')).rejects.toThrow('later version of TypeKV');
   expect(textOf(encodeSchema(decodeSchema(later)))).toBe(textOf(later));

@@ -8,8 +8,15 @@
 import type { Schema } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
 
-/** The level that this server writes, and the highest one that it reads. */
+/** The level of a schema that is stored as one value. */
 export const FEATURE_LEVEL = 3;
+
+/** The level of [a schema in parts](schema-parts.ts). Version 0.12.0 cannot read it. */
+export const PARTS_LEVEL = 4;
+
+export function markOf(level: number): string {
+  return `features ${level};`;
+}
 
 const MARK = /^features (\d+);/;
 
@@ -38,11 +45,11 @@ export function toStoredSchema(schema: Schema): StoredSchema {
   return {
     ...schema,
     tables: tables.length > 0 ? tables : [PLACEHOLDER],
-    rowFormat: `features ${FEATURE_LEVEL};${rowFormat}`,
+    rowFormat: markOf(FEATURE_LEVEL) + rowFormat,
   };
 }
 
-/** Reads the schema of any release. One of a later level stays as it is: see `isOfLaterLevel`. */
+/** Reads a whole schema of any release. One of a later level stays as it is: see `isOfLaterLevel`. */
 export function fromStoredSchema(stored: StoredSchema): Schema {
   const { probe: _, rowFormat = '', ...schema } = stored;
   const [mark, level] = MARK.exec(rowFormat) ?? [];

@@ -12,6 +12,7 @@ import { TestSession } from '#sql/testing/memory-sql';
 
 import { withBlock } from './blocked-tables';
 import { startTimeMs } from './leases';
+import { OLD_SERVER } from './old-servers';
 import { SCHEMA_KEY, decodeSchema } from './schema';
 import { SCHEMA_TIMES } from './schema-times';
 import { TableImport, belongsToTable } from './table-import';
@@ -23,8 +24,8 @@ const ORDERS = [
 
 async function cluster(clock: VirtualClock, statements: readonly string[]) {
   const client = new TransactionClient(await memoryOptions(transactionCalls, clock, () => clock.now()));
-  const log = (message: string): never => {
-    throw new Error(message);
+  const log = (message: string): void => {
+    if (!message.includes(OLD_SERVER)) throw new Error(message);
   };
   const node = new SqlNode({ client, runtime: clock, now: () => clock.now(), log });
   await node.start();
@@ -56,13 +57,13 @@ function withTarget(check: (parts: Awaited<ReturnType<typeof setUp>>) => Promise
 test(
   'an export of a later feature level is refused by name',
   withTarget(async ({ schema, newImport }) => {
-    const later = newImport({ ...schema, rowFormat: 'features 4;' });
+    const later = newImport({ ...schema, rowFormat: 'features 5;' });
     await expect(later.begin(false)).rejects.toThrow('later version of TypeKV');
   }),
 );
 
 test(
-  'a server whose lease names no feature level keeps statements and imports from changing the schema, until it expires',
+  'a server of 0.11.0 or older keeps statements and imports from changing the schema, until it expires',
   withTarget(async ({ clock, client, session, newImport }) => {
     const begun = newImport();
     await begun.begin(false);
@@ -72,7 +73,7 @@ test(
       const lease: SchemaLease = { node: 'old', version: decodeSchema(before).version, older: {}, expiresAtMs };
       transaction.put(catalogueKey('lease/old'), bytesOf(JSON.stringify(lease)));
     });
-    const message = expect.stringContaining('a SQL server of TypeKV 0.3.0 or older is running');
+    const message = expect.stringContaining('a SQL server of TypeKV 0.11.0 or older is running');
     for (const sql of ['CREATE VIEW v AS SELECT 1', 'ALTER TABLE own ADD v INT', 'LOCK TABLES own WRITE'])
       await expect(session.run(sql)).rejects.toMatchObject({ code: 1235, message });
     await expect(newImport().begin(false)).rejects.toMatchObject({ code: 'InvalidArgument', message });

@@ -8,8 +8,10 @@ import { catalogueKey, tablePrefix } from '#kit/sql/keys';
 import type { Schema, SchemaJob } from '#kit/sql/schema';
 
 import { counterKey } from './auto-id-allocator';
-import { type CatalogueAccess, checkServerLevels, isAnyBehind, startTimeMs, readLeases, untilLoaded } from './leases';
-import { SCHEMA_KEY, decodeSchema, encodeSchema, findTable, findView, isSameName } from './schema';
+import { type CatalogueAccess, isAnyBehind, startTimeMs, readLeases, untilLoaded } from './leases';
+import { refuseOldServers } from './old-servers';
+import { findTable, findView, isSameName } from './schema';
+import { loadSchema, storeSchema } from './schema-storage';
 import { isOfLaterLevel } from './stored-schema';
 
 const TABLE_PREFIX = tablePrefix({ id: 0 });
@@ -82,7 +84,8 @@ export class TableImport {
    */
   async begin(isResumed: boolean): Promise<void> {
     this.offset = await this.access.client.run(async (transaction) => {
-      const schema = decodeSchema(await transaction.get(SCHEMA_KEY));
+      const loaded = await loadSchema(transaction);
+      const { schema } = loaded;
       await this.checkFits(transaction, schema);
       const reserved = await this.storedOffset(transaction);
       if (reserved !== undefined) return reserved;
@@ -91,7 +94,7 @@ export class TableImport {
       const nextTableId = offset + this.imported.nextTableId;
       // An id has 4 bytes. Half of them stay free for the tables that the cluster creates later.
       if (nextTableId >= 2 ** 31) throw refused('the export and the cluster together have 2^31 or more ids of tables');
-      transaction.put(SCHEMA_KEY, encodeSchema({ ...schema, version: schema.version + 1, nextTableId }));
+      storeSchema(transaction, { ...schema, version: schema.version + 1, nextTableId }, loaded);
       transaction.put(this.offsetKey, encodeUint64(BigInt(offset)));
       return offset;
     });
@@ -113,7 +116,9 @@ export class TableImport {
   /** Puts the tables into the schema, and waits until every server knows them. */
   async publish(): Promise<void> {
     for (;;) {
-      const { version, isPublished } = await this.access.client.run((transaction) => this.tryPublish(transaction));
+      const { version, isPublished } = await this.access.client
+        .run((transaction) => this.tryPublish(transaction))
+        .catch(throwAsRefusal);
       await untilLoaded(this.access, version).catch(throwAsRefusal);
       if (isPublished) return;
     }
@@ -121,7 +126,8 @@ export class TableImport {
 
   /** @returns the version of the schema after the transaction, and whether it has the tables */
   private async tryPublish(transaction: ClientTransaction): Promise<{ version: number; isPublished: boolean }> {
-    const schema = decodeSchema(await transaction.get(SCHEMA_KEY));
+    const loaded = await loadSchema(transaction);
+    const { schema } = loaded;
     const { version } = schema;
     if ((await this.storedOffset(transaction)) !== this.offset) return { version, isPublished: true };
     await this.checkFits(transaction, schema);
@@ -129,7 +135,7 @@ export class TableImport {
     if (isAnyBehind(await readLeases(transaction), version, startTimeMs(transaction)))
       return { version, isPublished: false };
     const merged = this.merged(schema);
-    transaction.put(SCHEMA_KEY, encodeSchema(merged));
+    storeSchema(transaction, merged, loaded);
     transaction.delete(this.offsetKey);
     return { version: merged.version, isPublished: true };
   }
@@ -143,7 +149,7 @@ export class TableImport {
     if (isOfLaterLevel(this.imported) || isOfLaterLevel(schema))
       throw refused('the export or the cluster has tables of a later version of TypeKV. Import with that version');
     await readLeases(transaction)
-      .then((leases) => checkServerLevels(leases, startTimeMs(transaction)))
+      .then((leases) => refuseOldServers(leases, startTimeMs(transaction)))
       .catch(throwAsRefusal);
     const { tables, views = [], rowFormat } = this.imported;
     const taken = [...tables, ...views].filter(

@@ -1,9 +1,7 @@
-import { SQL_PREFIX } from '#cluster/keys/key-ranges';
 import { OrderClient, splitOf, transferOf } from '#grader/parts/scenarios/regions/region-orders';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { ScriptResult, SqlServerService } from '#harness/scenario/sql/sql-server';
-import { clientClasses } from '#harness/scenario/store/client-classes';
 import type { KvStore, StoreGroup } from '#harness/scenario/store/store-group';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { equalBytes } from '#kit/bytes';
@@ -11,12 +9,9 @@ import { lockKey } from '#kit/mvcc/keys';
 import { peerOnStore } from '#kit/store/region';
 import type { GetRequest, GetResponse } from '#kit/wire/kvrpc';
 import type { Region } from '#kit/wire/meta';
-import { leaseKey, putLease } from '#sql/catalogue/leases';
 import type { SchemaTimes } from '#sql/catalogue/schema-times';
-import { FEATURE_LEVEL } from '#sql/catalogue/stored-schema';
 
 import { InterceptedNode, type OutgoingCall, SEND_AT_ONCE } from './intercepted-node';
-import { clientOptions } from './key-workloads';
 import type { ProductionCluster } from './production-cluster';
 import { addSqlServer } from './sql-client';
 
@@ -57,7 +52,7 @@ export class PointSelectCluster {
 
   constructor(
     readonly context: ScenarioContext,
-    private readonly cluster: ProductionCluster,
+    cluster: ProductionCluster,
   ) {
     this.group = cluster.group;
     this.reader = new InterceptedNode(addSqlServer(context, cluster, TIMES));
@@ -130,18 +125,5 @@ export class PointSelectCluster {
   transfer({ id }: Region, storeId: number): Promise<void> {
     const leads = (): boolean => this.group.leader(id)?.id === storeId;
     return this.orders.until(leads, id, (region) => transferOf(region, peerOnStore(region, storeId)!));
-  }
-
-  /**
-   * Writes the lease of a running server of 0.11.0 that delays no schema change.
-   * @returns a function that deletes it
-   */
-  async addOldLease(): Promise<() => Promise<void>> {
-    const { context, cluster } = this;
-    const options = { ...clientOptions(context, cluster, context.client()), keyPrefix: SQL_PREFIX };
-    const client = new (clientClasses(cluster.code).TransactionClient)(options);
-    const lease = { node: 'old', version: 2 ** 31, older: {}, expiresAtMs: 2 ** 45, featureLevel: FEATURE_LEVEL };
-    await client.run(async (transaction) => putLease(transaction, lease));
-    return () => client.run(async (transaction) => transaction.delete(leaseKey(lease.node)));
   }
 }

@@ -8,12 +8,12 @@ import { Draws } from '#grader/parts/scenarios/draws';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
-import { textOf } from '#kit/bytes';
 import type { PrewriteRequest } from '#kit/wire/kvrpc';
-import { OPEN_END_MS, REGION_UNAVAILABLE } from '#sql/catalogue/leases';
+import { REGION_UNAVAILABLE } from '#sql/catalogue/leases';
+import { WHOLE_BYTES_MAX } from '#sql/catalogue/schema-storage';
 
-import { type CallRule, type OutgoingCall, SEND_AT_ONCE } from './intercepted-node';
-import { PointSelectCluster, STORES, TIMES, getWithTime } from './point-select-cluster';
+import { type CallRule, SEND_AT_ONCE } from './intercepted-node';
+import { PointSelectCluster, STORES, getWithTime } from './point-select-cluster';
 import { CHANGE_NAMES, PointSelectStep, ROW, isExecuted } from './point-select-step';
 import { hasSql, startProduction } from './production-cluster';
 
@@ -106,17 +106,9 @@ const SITUATIONS: Record<string, (step: PointSelectStep, cluster: PointSelectClu
       await cluster.run(cluster.changer, `UPDATE ${step.other} SET v = 5`);
       await cluster.context.simulation.sleep(LOCK_EXPIRED_MS);
     }, 'rename'),
-  'A server of 0.11.0 is running': async (step, cluster) => {
-    const stopOldServer = await cluster.addOldLease();
-    await cluster.context.simulation.sleep(TIMES.leaseMs);
+  'The schema is stored in parts': async (step, cluster) => {
+    await cluster.run(cluster.changer, `CREATE VIEW large AS SELECT '${'x'.repeat(WHOLE_BYTES_MAX)}' AS x`);
     await step.suspendReader();
-    await stopOldServer();
-  },
-  'The reader was giving up the open end of its lease': async (step, cluster) => {
-    const stopOldServer = await cluster.addOldLease();
-    step.isHeld = writesExpiringLease;
-    await step.suspendReader();
-    await stopOldServer();
   },
   'A server has died, and a region is unavailable': changeWithoutRegion,
   'The table has many regions': async (step, cluster) => {
@@ -145,11 +137,6 @@ function loseFirstAttempts(): CallRule {
     losses.set(regionId, lost + 1);
     return { kind: 'unknown' };
   };
-}
-
-function writesExpiringLease({ method, request }: OutgoingCall): boolean {
-  const value = method === 'kvPrewrite' ? textOf((request as PrewriteRequest).mutations[0]!.value) : '';
-  return value.includes('fenceMs') && !value.includes(String(OPEN_END_MS));
 }
 
 async function changeWithoutRegion({ table, key }: PointSelectStep, cluster: PointSelectCluster): Promise<void> {

@@ -51,8 +51,6 @@ export class PointSelectStep {
   readonly query: string;
   /** The key of the row, encoded like the boundaries of regions. */
   key: Uint8Array = new Uint8Array();
-  /** Recognizes the call at which the reader's refresh waits. */
-  isHeld = readsSchema;
   /** A store that refuses an announcement renews its timestamp nevertheless. That would hide most mistakes. */
   announcesToFollowers = false;
 
@@ -142,7 +140,7 @@ export class PointSelectStep {
     return new Promise((onHeld) => {
       reader.rule = async (call) => {
         const result = await rule(call);
-        if (!this.isHeld(call) || !isExecuted(result)) return result;
+        if (!readsSchema(call) || !isExecuted(result)) return result;
         reader.rule = rule;
         await new Promise<void>((release) => onHeld(release));
         return result;
