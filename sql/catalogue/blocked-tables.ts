@@ -1,9 +1,6 @@
-import { Backoff } from '#cluster/client/backoff';
-import type { Runtime } from '#kit/runtime';
 import { SqlError, tableChanged } from '#kit/sql/errors';
 import { type Schema, withTable } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';
-import type { Interruption } from '#sql/executor/interruption';
 
 /** Something that a statement waits for, at most for `lock_wait_timeout`. */
 export interface Block {
@@ -27,18 +24,6 @@ export class TableBlocked extends SqlError implements Block {
 
   isOver({ tables }: Schema): boolean {
     return !tables.some(({ id, isBlocked }) => id === this.tableId && isBlocked);
-  }
-
-  /** Waits until the block has ended. The caller must have ended its transaction. */
-  async untilOver(
-    node: { readonly current: Schema; readonly runtime: Pick<Runtime, 'sleep' | 'random'> },
-    interruption?: Interruption,
-  ): Promise<void> {
-    const backoff = new Backoff(node.runtime, 50);
-    while (!this.isOver(node.current)) {
-      interruption?.throwIfAborted();
-      await backoff.wait();
-    }
   }
 }
 

@@ -35,7 +35,8 @@ test.each([
   [['DROP VIEW w', 'CREATE VIEW w AS SELECT * FROM u'], 'SELECT v FROM w', '20'],
 ])('during %j, no server gives the old answer to %s after another gave the new one', async (changes, query, next) => {
   const { first, second, pass } = await setUp();
-  const old = await Promise.all([second.connect().start(query), pass(10)]).then(([{ outcome }]) => outcome);
+  const before = second.connect().start(query);
+  await pass(10);
   for (const change of changes) {
     first.connect().start(change);
     await pass(1);
@@ -51,8 +52,8 @@ test.each([
   }
   const late = second.connect().start(query);
   await pass(2_000);
-  expect(old).not.toBe(next);
-  expect(late.outcome).not.toBe(old);
+  expect(before.outcome).not.toBe(next);
+  expect(late.outcome).not.toBe(before.outcome);
 });
 
 test('the new table is shown only after the transactions that write the old one have ended', async () => {
