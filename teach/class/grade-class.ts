@@ -164,11 +164,12 @@ class ClassGrading {
   }
 
   async choose(submission: Submission): Promise<ChosenWork> {
-    const { rivals, people, byHand, personal, rosterProblem, namesake } = submission;
+    const { rivals, people, byHand, personal, rosterProblem, namesake, statedTime } = submission;
     if (rivals === undefined || needsInstructor(submission)) return { submission };
     const outcomes = await gradeRivals(rivals.attempts, this.tests, (each) => this.tryAttempt(each));
     const best = bestAttempt(rivals.assignment, this.tests, outcomes);
-    return { ...best, submission: { ...best.submission, people, byHand, personal, rosterProblem, namesake } };
+    const ofRow = { people, byHand, personal, rosterProblem, namesake, statedTime };
+    return { ...best, submission: { ...best.submission, ...ofRow } };
   }
 
   async grade({ submission, gradedAttempts }: ChosenWork): Promise<FinishedSubmission> {

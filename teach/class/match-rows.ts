@@ -1,11 +1,13 @@
 /** Finds the same student in two runs. A key is not enough: it can change when a namesake appears. */
+import { nameWithId } from './describe';
 import { areGroupAndStudent } from './downloads/student';
-import type { SubmissionResult } from './results';
+import type { SubmissionOrigin } from './results';
 
-type Row = SubmissionResult;
+type Row = SubmissionOrigin;
 
 /** What can identify a student, the most reliable first. */
 const MARKS: readonly ((row: Row) => string | undefined)[] = [
+  membersOf,
   ({ id }) => id,
   ({ email }) => email?.toLowerCase(),
   ({ repository }) => repository?.address,
@@ -16,20 +18,28 @@ const MARKS: readonly ((row: Row) => string | undefined)[] = [
 ];
 
 /** @returns the earlier row of each row of this run that has one */
-export function matchRows(earlier: readonly Row[], now: readonly Row[]): ReadonlyMap<Row, Row> {
-  const matches = new Map<Row, Row>();
+export function matchRows<Earlier extends Row>(
+  earlier: readonly Earlier[],
+  now: readonly Row[],
+): ReadonlyMap<Row, Earlier> {
+  const matches = new Map<Row, Earlier>();
   const unmatched = new Set(earlier);
   for (const markOf of MARKS) {
     const before = byUniqueMark([...unmatched], markOf);
     const open = now.filter((row) => !matches.has(row));
     for (const [mark, row] of byUniqueMark(open, markOf)) {
       const match = before.get(mark);
-      if (match === undefined || areDifferentPeople(match, row)) continue;
+      if (match === undefined || (markOf !== membersOf && areDifferentPeople(match, row))) continue;
       matches.set(row, match);
       unmatched.delete(match);
     }
   }
   return matches;
+}
+
+/** A group's row can have the id of any member, so its people identify it. */
+function membersOf({ people = [] }: Row): string | undefined {
+  return people.length > 1 ? people.map(nameWithId).sort().join() : undefined;
 }
 
 function areDifferentPeople(one: Row, other: Row): boolean {
@@ -39,7 +49,10 @@ function areDifferentPeople(one: Row, other: Row): boolean {
 }
 
 /** The rows by their marks. A mark that several rows share identifies nobody. */
-function byUniqueMark(rows: readonly Row[], markOf: (row: Row) => string | undefined): ReadonlyMap<string, Row> {
+function byUniqueMark<Each extends Row>(
+  rows: readonly Each[],
+  markOf: (row: Row) => string | undefined,
+): ReadonlyMap<string, Each> {
   const marks = rows.map(markOf);
   return new Map(
     marks.flatMap((mark, i) =>

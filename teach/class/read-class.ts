@@ -63,10 +63,10 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
   const tests = options.selection.tests.map(({ test }) => test);
   if (options.assignment !== undefined) checkedMaximum(options.assignment, tests);
   const readAt = new Date(Date.now()).toISOString();
-  const download = await readDownloads(paths, options.selection.course);
+  const download = await readDownloads(paths, options.selection.course, options.roster);
   try {
     const { roster, column, regrade } = options;
-    const all = regrade?.plan.withKept(download) ?? download.students;
+    const all = regrade?.plan.withKept(download, roster) ?? download.students;
     const gradebook = new Gradebook(all, { roster, column, title: columnTitle(options) });
     const { known: students, missing } = withRoster(all, roster, gradebook.match, options.assignment);
     const proposed = studentKeys([...all, ...missing]);
@@ -126,7 +126,7 @@ export async function readClass(paths: readonly string[], options: ReadClassOpti
     });
     const courseProblems = course && [...course.problems, ...confirmed.problems, ...undatedProblems(known)];
     return {
-      submissions: known,
+      submissions: regrade?.withStatedTimes(known, course?.settings) ?? known,
       readAt,
       settings: course && new Map(keys.map((key, i) => [key, course.settings[i]!])),
       hasUnusedEntries: course && course.problems.length > 0,

@@ -112,6 +112,8 @@ export interface SubmissionOrigin extends Identity {
   readonly people?: readonly RosterEntry[];
   /** What decided the attempt and the commit. Only with a course file. */
   readonly choice?: WorkChoice;
+  /** The work that the setting `submitted` dates. */
+  readonly statedTime?: StatedTime;
   /** The regrade that the course file has for this row. In a group, it is for all members. */
   readonly byHand?: HandPoints;
   /** The student, or each member of the group. Only if one of them does not get the score of the row. */
@@ -141,6 +143,16 @@ export interface ExpectedWork extends PlatformDeadline {
   readonly grade?: string;
   /** The maximum of that column. */
   readonly gradeMax?: number;
+}
+
+/** A time that was entered by hand dates one upload. */
+export interface StatedTime {
+  /** The value of `submitted`, in ISO 8601. */
+  readonly time: string;
+  /** The hash of the files for which it was entered. */
+  readonly filesHash: string;
+  /** Present if other files have taken their place. The grade is then doubtful. */
+  readonly isReplaced?: true;
 }
 
 /** What one person gets for a hand-in. */

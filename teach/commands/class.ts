@@ -254,7 +254,8 @@ async function runSteps(run: ClassRun, flags: ClassFlags, folder: ClassFolder | 
   const results = withMissingScores(merged, found, assignment, regrade.storedRows);
 
   const changes = regrade.changes(results);
-  const logLines = changeLines(regrade.history(results), { time: new Date(), user: userName() });
+  const importsPoints = assignment === undefined;
+  const logLines = changeLines(regrade.history(results), { time: new Date(), user: userName(), importsPoints });
   commitClass(folder, { results, record: regrade.record(), changes, logLines, staged: folder.stagedRun() });
   printChanges(changes);
 

@@ -153,6 +153,43 @@ describe('in a class of 30 with five late and two untouched hand-ins, only these
   });
 });
 
+describe('a time that was entered by hand', () => {
+  const LINE = `../canvas ${COURSE}`;
+  const stateTime = (day: number): void => course(`students: { bea: { submitted: 2026-03-${day} 10:00 } }`);
+  const upload = (fails: string): void => onCanvas('bea', 102, solution('kv', fails), 'LATE_');
+  beforeEach(() => upload('lab1/put'));
+
+  test('dates no later upload, in this run, in the next one or in the term, until it is changed', async () => {
+    stateTime(11);
+    expect((await grade(LINE)).listed).toEqual([]);
+    upload('nothing');
+    for (const line of [`${LINE} --dry-run`, LINE, LINE])
+      expect((await grade(line)).output).toContain("10:00:00 +00:00 in 'submitted' may be that of earlier work");
+    expect([imported(), sample.term(TERM).cells('total')]).toEqual([[], ['bea,']]);
+    stateTime(12);
+    expect(sample.term(TERM).cells('total')).toEqual(['bea,16']);
+    expect([(await grade(LINE)).listed, imported()]).toEqual([[], ['102 16']]);
+  });
+
+  test('may be the answer to the last run, and so dates no other upload either', async () => {
+    course();
+    await grade(LINE);
+    stateTime(11);
+    upload('nothing');
+    expect((await grade(LINE)).submissions[0]!.isWithheld).toBe(true);
+    upload('lab1/put');
+    expect((await grade(LINE)).submissions[0]!.isWithheld).toBeUndefined();
+  });
+
+  test('dates no later upload in a new folder, if --since names the old one', async () => {
+    stateTime(11);
+    await grade(LINE);
+    renameSync(join(sample.path, 'grades'), join(sample.path, 'first'));
+    upload('nothing');
+    expect((await grade(`${LINE} --since ../first/class.json`)).submissions[0]!.isWithheld).toBe(true);
+  });
+});
+
 describe('a hand-in without points', () => {
   beforeEach(() => {
     onCanvas('ada', 101, stubs('kv'));

@@ -47,6 +47,19 @@ describe("Gradescope's own dates", () => {
     });
   });
 
+  test('an upload that is on time for Gradescope, but would score 0, fails the autograder', () => {
+    const assignment = { due_date: '2027-04-10T03:00:00.000000-07:00' };
+    const onTime = '2027-04-09T03:00:00.000000-07:00';
+    const accepted = { submission_time: '2027-03-20T03:00:00.000000-07:00', score: 3 };
+    const message = 'Gradescope shows it as on time for the due date 2027-04-10';
+    for (const metadata of [
+      { created_at: onTime },
+      { created_at: onTime, previous_submissions: [accepted] },
+      { created_at: '2027-04-11T03:00:00.000000-07:00', previous_submissions: [{ submission_time: onTime, score: 0 }] },
+    ])
+      expect(() => scoredGrade({ tests }, policy, { ...metadata, assignment })).toThrow(message);
+  });
+
   test('a due date before the deadline of the course file takes no time away', () => {
     expect(gradeWith(10, 11).score).toBe(16);
   });

@@ -65,7 +65,8 @@ export function hashOfEmail(email: string, salt: string): string {
 /**
  * Each test shows its weighted points. The top-level score, which overrides their sum, has the penalty.
  *
- * @throws Error if there is a deadline and the metadata have no time, or if the score that should stay is not known
+ * @throws Error if there is a deadline and the metadata have no time, if the score that should stay is not known, or
+ *   if an upload is too late for any score although Gradescope shows it as on time
  */
 export function scoredGrade(
   grade: GradescopeGrade,
@@ -165,6 +166,11 @@ function latenessIn(
   });
   if (lateness.penaltyPercent === 0 || common === undefined || time > common) return lateness;
   const shown = timeText(common, policy.zone);
+  if (lateness.penaltyPercent === 100)
+    throw new Error(
+      `${lateness.delay} That would score 0, but Gradescope shows it as on time for the due date ${shown}. ` +
+        'Give both the same deadline. If you change the course file, upload a new autograder. Then run it again.',
+    );
   const note = `Gradescope shows another due date, ${shown}. Ask your instructor which is right.`;
   return { ...lateness, notes: [...lateness.notes, note] };
 }

@@ -1,6 +1,6 @@
 /** Tells the members of a group apart, so that a setting for one of them does not reach the others. */
 import type { Identity, Student } from '#teach/class/downloads/student';
-import { wordsOf } from '#teach/gradebook/headers';
+import { isSameName } from '#teach/gradebook/names';
 
 export interface KnownGroup {
   /** What names the whole group, besides the key of its row. */
@@ -29,20 +29,28 @@ export function knownGroup(
   return members.length > 1 ? { names: hasGroupId ? [name, id] : [name], members } : undefined;
 }
 
-/** What tells the members of one group apart, the most reliable first. */
-const MARKS: readonly ((identity: Identity) => string | undefined)[] = [
-  ({ email }) => email?.toLowerCase(),
-  ({ id }) => id,
-  ({ login }) => login?.toLowerCase(),
-  ({ name }) => wordsOf(name).toSorted().join(' ') || name,
+/** What tells people apart, the most reliable first. Each gives `undefined` if one of the two lacks it. */
+const COMPARISONS: readonly ((one: Identity, other: Identity) => boolean | undefined)[] = [
+  (one, other) => areEqual(one.email?.toLowerCase(), other.email?.toLowerCase()),
+  (one, other) => areEqual(one.id, other.id),
+  (one, other) => areEqual(one.login?.toLowerCase(), other.login?.toLowerCase()),
+  (one, other) => isSameName(one.name, other.name),
 ];
+
+function areEqual(one: string | undefined, other: string | undefined): boolean | undefined {
+  return one === undefined || other === undefined ? undefined : one === other;
+}
+
+/** Whether the most reliable fact that both have is the same. */
+export function isSamePerson(one: Identity, other: Identity): boolean {
+  return COMPARISONS.map((compare) => compare(one, other)).find((result) => result !== undefined)!;
+}
 
 /** The position of a person among the members of a group; `undefined` unless exactly one of them fits. */
 export function indexOfPerson(person: Identity, members: readonly (readonly Identity[])[]): number | undefined {
-  for (const markOf of MARKS) {
-    const mark = markOf(person);
-    const fitting = members.filter((identities) => identities.some((each) => markOf(each) === mark));
-    if (mark !== undefined && fitting.length === 1) return members.indexOf(fitting[0]!);
+  for (const compare of COMPARISONS) {
+    const fitting = members.filter((identities) => identities.some((each) => compare(each, person) === true));
+    if (fitting.length === 1) return members.indexOf(fitting[0]!);
   }
   return undefined;
 }

@@ -6,6 +6,7 @@ import { visibleText } from '#kit/visible-text';
 import type { Identity } from '#teach/class/downloads/student';
 import { needsScore } from '#teach/class/personal-grades';
 import type { SubmissionOrigin } from '#teach/class/results';
+import { isSameName } from '#teach/gradebook/names';
 
 import type { RowSettings } from './counting-work';
 import type {
@@ -17,7 +18,7 @@ import type {
   PersonalSettings,
   StudentSettings,
 } from './course';
-import { type KnownGroup, indexOfPerson } from './group-members';
+import type { KnownGroup } from './group-members';
 import { withPlainLayout } from './pasted-text';
 import type { Timeliness } from './score';
 
@@ -56,10 +57,11 @@ export function matchSettings({ students, withdrawn = [] }: Assignment, rows: re
       reason: byHand?.score === undefined ? NOBODY : `${NOBODY} A student without a hand-in needs a --roster.`,
     }));
   // Someone who has left the course is often in no row. So only `term`, which knows all people, checks these entries.
-  const left = withdrawn.filter((entry) => rowsNamedBy(entry, rows).length === 1);
+  const left = withdrawn.map((entry) => ({ entry, named: rowsNamedBy(entry, rows) }));
   const settings = rows.map((row) => {
     const entries = students.filter((entry) => found.get(entry) === row);
-    return { ...sharedSettings(row, entries), ...personalSettings(row, entries, left) };
+    const gone = left.filter(({ named }) => named.length === 1 && named[0] === row).map(({ entry }) => entry);
+    return { ...sharedSettings(row, entries), ...personalSettings(row, entries, gone) };
   });
   const unused = students
     .filter((entry) => entry.use !== undefined && found.get(entry)?.isMissing === true)
@@ -153,8 +155,19 @@ function isNamed({ id }: NamedStudent, identities: readonly Identity[]): boolean
   return texts.some((text) => text !== undefined && folded(text) === wanted);
 }
 
+/** The people whom an entry names letter by letter. If there is none, those with another spelling of its name. */
+function peopleNamedBy<Each>(
+  entry: NamedStudent,
+  people: readonly Each[],
+  identitiesOf: (person: Each) => readonly Identity[],
+): readonly Each[] {
+  const exact = people.filter((person) => isNamed(entry, identitiesOf(person)));
+  if (exact.length > 0) return exact;
+  return people.filter((person) => identitiesOf(person).some(({ name }) => isSameName(name, entry.id)));
+}
+
 function rowsNamedBy(entry: NamedStudent, rows: readonly KnownRow[]): readonly KnownRow[] {
-  return rows.filter(({ key, identities }) => isNamed(entry, [{ name: key }, ...identities]));
+  return peopleNamedBy(entry, rows, ({ key, identities }) => [{ name: key }, ...identities]);
 }
 
 function rowNamedBy(entry: NamedStudent, rows: readonly KnownRow[]): KnownRow | undefined {
@@ -169,13 +182,10 @@ function rowNamedBy(entry: NamedStudent, rows: readonly KnownRow[]): KnownRow | 
 /** The position of the member whom an entry of this row names; `undefined` if it names the whole row. */
 function memberNamedBy(entry: NamedStudent, { key, group }: KnownRow): number | undefined {
   if (group === undefined) return undefined;
-  const named = group.members.flatMap((identities, i) => (isNamed(entry, identities) ? [i] : []));
-  if (named.length === 1) return named[0];
-  if (named.length === 0 && isNamed(entry, [{ name: key }])) return undefined;
-  // The download can have a member's name in another order than the roster.
-  const member = indexOfPerson({ name: entry.id }, group.members);
-  const names = group.names.map((name) => ({ name }));
-  if (member !== undefined || (named.length === 0 && isNamed(entry, names))) return member;
+  if (isNamed(entry, [{ name: key }]) && !isNamed(entry, group.members.flat())) return undefined;
+  const named = peopleNamedBy(entry, group.members, (identities) => identities);
+  if (named.length === 1) return group.members.indexOf(named[0]!);
+  if (named.length === 0 && group.names.some((name) => isSameName(name, entry.id))) return undefined;
   throw new UsageError(
     visibleText(
       `${entry.place}: ${entry.id}: it is not certain which member of the group ${key} this is. ` +
@@ -221,10 +231,11 @@ function personalSettings(
   const points = members.map((_, i) => onlyValue(row, entriesOf(i), 'byHand'));
   const common = points.every((each) => isDeepStrictEqual(each, points[0])) ? points[0] : undefined;
   const byHand = onlyValue(row, entriesOf(undefined), 'byHand') ?? common;
+  const gone = withdrawn.flatMap((entry) => peopleNamedBy(entry, members, (identities) => identities));
   const personal = members.map((identities, i): PersonalSettings => ({
     byHand: isDeepStrictEqual(points[i], byHand) ? undefined : points[i],
     excuse: [...entriesOf(i), ...entriesOf(undefined)].find(({ excuse }) => excuse !== undefined)?.excuse,
-    isWithdrawn: withdrawn.some((entry) => isNamed(entry, identities)) || undefined,
+    isWithdrawn: gone.includes(identities) || undefined,
   }));
   const isEmpty = personal.flatMap(Object.values).every((value) => value === undefined);
   return { byHand, personal: isEmpty ? undefined : personal };

@@ -21,7 +21,7 @@ export interface ScoredWork extends WorkScore {
   readonly findArrival?: FindArrival;
 }
 
-type TimedWork = Pick<ScoredWork, 'assignment' | 'timing'>;
+type TimedWork = Pick<ScoredWork, 'assignment' | 'timing' | 'rivals'>;
 
 /**
  * Why the instructor must decide on a score, and how to change it; `undefined` if there is no reason.
@@ -83,7 +83,20 @@ export function aboutMailedWork(row: NamedRow, rows: readonly NamedRow[]): strin
 
 /** Why the late days may be wrong. This is known before any test runs. */
 export function aboutLateness(row: SubmissionOrigin, work: TimedWork): string | undefined {
-  return aboutDeadline(row, work) ?? aboutPlatform(work);
+  return aboutStatedTime(row, work) ?? aboutDeadline(row, work) ?? aboutPlatform(work);
+}
+
+/** A time that was entered for one upload must not make a later one look earlier than it is. */
+function aboutStatedTime({ statedTime }: SubmissionOrigin, work: TimedWork): string | undefined {
+  const { assignment, rivals = [] } = work;
+  if (statedTime?.isReplaced !== true || assignment.deadline === undefined) return undefined;
+  const time = Date.parse(statedTime.time);
+  // `term` may have a course file with a corrected time.
+  if (![work, ...rivals].some(({ timing }) => timing.facts.settings.submitted === time)) return undefined;
+  return (
+    `The time ${timeText(time, assignment.zone)} in 'submitted' may be that of earlier work, because the files have ` +
+    'changed. Enter the time of the new work, or remove the setting. Confirm the score only if this time is right.'
+  );
 }
 
 function aboutZero(row: SubmissionResult): string {

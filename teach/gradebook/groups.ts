@@ -1,21 +1,23 @@
 /** The groups of a roster, and the repositories that are named after a group or a login. */
 import { groupsOf } from '#teach/class/downloads/findings';
 
-import { wordsOf } from './headers';
+import { groupKey, isSameName } from './names';
 import type { Person } from './roster';
 
-/** Equal for `Team 1`, `team-1` and `team1`, but not for `1-11` and `11-1`. */
-export function groupKey(name: string): string {
-  return (
-    wordsOf(name)
-      .join(' ')
-      .replace(/(?<!\d) | (?!\d)/g, '') || name
-  );
+/** The members of the group with this name. Its words can be in another order, if only one group fits then. */
+export function membersOf(name: string, people: readonly Person[]): Person[] {
+  const grouped = people.filter((person) => person.group !== undefined);
+  const key = groupKey(name);
+  const members = grouped.filter(({ group }) => groupKey(group!) === key);
+  if (members.length > 0) return members;
+  const fitting = grouped.filter(({ group }) => isSameName(group!, name));
+  return commonGroup(fitting) === undefined ? [] : fitting;
 }
 
-export function membersOf(group: string, people: readonly Person[]): Person[] {
-  const key = groupKey(group);
-  return people.filter((person) => person.group !== undefined && groupKey(person.group) === key);
+/** The key of the group in which all these people are; `undefined` if there is none. */
+export function commonGroup(people: readonly Person[]): string | undefined {
+  const keys = new Set(people.map(({ group }) => group && groupKey(group)));
+  return keys.size === 1 ? [...keys][0] : undefined;
 }
 
 /** One way to split the name of a repository into the assignment and the owner. */

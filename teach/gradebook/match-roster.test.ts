@@ -142,3 +142,20 @@ describe.each([
     expect(owners(roster, 'cs440-store-ann')).toEqual(['2', 'missing']);
   });
 });
+
+test('groups whose names differ in a symbol stay apart, and on Canvas the id of a member tells which one it is', () => {
+  const roster = 'name,id,group\nAl,101,C++\nBo,102,C++\nCy,103,C\nDi,104,C\nEd,105,C#\nFa,106,C#';
+  expect(outcome(roster, handedIn('C#'))).toEqual(['6 7', 'missing 2 3 4 5']);
+  const exported = roster.replace('name,id', 'Student,SIS User ID,SIS Login ID,Section,ID').replace(/,(?=1)/g, ',,,A,');
+  expect(outcome(exported, canvas('c', '101'))).toEqual(['2 3', 'missing 4 5 6 7']);
+});
+
+test("the words of a group's name can be in another order, if only one group fits", () => {
+  const roster = 'name,group\nAl,Red Hot Team\nBo,Hot Red Team\nCy,Team Blue';
+  expect(outcome(roster, handedIn('Blue Team'), handedIn('Team Red Hot'), handedIn('hot-red-team'))).toEqual([
+    '4',
+    'unmatched',
+    '3',
+    'missing 2',
+  ]);
+});

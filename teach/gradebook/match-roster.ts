@@ -3,7 +3,8 @@ import { UsageError } from '#grader/usage-error';
 import { groupsOf } from '#teach/class/downloads/findings';
 import type { Student } from '#teach/class/downloads/student';
 
-import { groupKey, membersOf } from './groups';
+import { commonGroup } from './groups';
+import { groupKey } from './names';
 import { isTestAccount } from './platform-status';
 import type { Person, Roster } from './roster';
 import { type Found, RosterMatcher, isCalled, label } from './roster-matcher';
@@ -91,13 +92,23 @@ function isTestHandIn(student: Student, authors: readonly Found[]): boolean {
   return people.length === 0 ? isTestAccount(student) : people.every(({ isTestStudent }) => isTestStudent);
 }
 
+/** For each hand-in, the key of the roster's group to which all its authors certainly belong, if there is one. */
+export function groupsOnRoster(roster: Roster, students: readonly Student[]): readonly (string | undefined)[] {
+  const matcher = new RosterMatcher(roster, students);
+  return students.map((student) => {
+    const authors = matcher.find(student);
+    const isCertain = authors.every(({ doubt, absent }) => (doubt ?? absent) === undefined);
+    return isCertain ? commonGroup(authors.flatMap(({ people }) => people)) : undefined;
+  });
+}
+
 /** The other members of the groups of a hand-in's authors. The partners of a candidate are candidates, too. */
 function partnersOf(student: Student, authors: readonly Found[], others: readonly Person[]): Found[] {
   const seen = new Set(authors.flatMap(({ people }) => people));
   return authors.flatMap(({ people, doubt }) =>
     people.flatMap(({ group }) => {
       if (group === undefined || isCopyForMember(student, group)) return [];
-      const partners = membersOf(group, others).filter((person) => !seen.has(person));
+      const partners = others.filter((person) => !seen.has(person) && commonGroup([person]) === groupKey(group));
       for (const partner of partners) seen.add(partner);
       const note = doubt === undefined ? `It counts for all members of the roster's group ${group}.` : undefined;
       return partners.length === 0 ? [] : [{ people: partners, doubt, note }];

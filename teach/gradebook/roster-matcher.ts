@@ -4,6 +4,7 @@ import { addressKey } from '#teach/hand-in/git-addresses';
 
 import { RepositoryNames, membersOf } from './groups';
 import { wordsOf } from './headers';
+import { isSameName } from './names';
 import type { Person, Roster, RosterFormat } from './roster';
 
 /** The platform whose downloads have the `id` of the people of a roster. */
@@ -28,7 +29,8 @@ const AS_GROUP = { isGroup: true, note: 'Matched to the roster as a group.' };
 
 export class RosterMatcher {
   private readonly authors: readonly Author[];
-  private readonly byName = new Map<string, Person[]>();
+  /** The results of `named`. */
+  private readonly byName = new Map<string, readonly Person[]>();
   /** The platforms whose ids are on the roster. */
   private readonly platforms = new Set<Platform | undefined>();
   private readonly repositories: RepositoryNames;
@@ -40,9 +42,6 @@ export class RosterMatcher {
     this.authors = students.flatMap(authorsOf);
     const plain = students.filter(({ platform }) => platform === undefined);
     this.repositories = new RepositoryNames(plain.map(repositoryNameOf), roster.people);
-    for (const person of roster.people)
-      for (const spelling of spellingsOf(person.name))
-        this.byName.set(spelling, [...(this.byName.get(spelling) ?? []), person]);
     for (const platform of new Set(this.authors.map((author) => author.platform)))
       if (this.hasIdsOf(platform)) this.platforms.add(platform);
   }
@@ -77,6 +76,11 @@ export class RosterMatcher {
     const members = membersOf(student.name, this.roster.people);
     if (student.platform === undefined && (members.length === 0 || this.byAccount(student, student).length > 0))
       return this.findByRepositoryName(student);
+    // Canvas writes the group `C++` as `c`, which can be another group's name. So the id of its member decides.
+    if (student.platform === 'canvas' && this.platforms.has('canvas')) {
+      const [member] = this.byId(student);
+      if (member?.group !== undefined && !members.includes(member)) return undefined;
+    }
     return members.length > 0 ? [{ people: members, ...AS_GROUP }] : undefined;
   }
 
@@ -183,7 +187,9 @@ export class RosterMatcher {
   }
 
   private named({ name }: Identity): readonly Person[] {
-    return this.byName.get(nameKey(name)) ?? [];
+    const people = this.byName.get(name) ?? this.roster.people.filter((person) => isSameName(person.name, name));
+    this.byName.set(name, people);
+    return people;
   }
 }
 
@@ -204,21 +210,11 @@ function authorsOf(student: Student): Author[] {
   return members.length === 0 ? [student] : members.map((member) => ({ ...member, platform: student.platform }));
 }
 
-function nameKey(name: string): string {
-  return wordsOf(name).join('');
-}
-
-/** "Ada King Lovelace" is also "Lovelace, Ada King", and `lovelaceadaking` in the file names of Canvas. */
-function spellingsOf(name: string): Set<string> {
-  const words = wordsOf(name);
-  return new Set(words.map((_, i) => [...words.slice(i), ...words.slice(0, i)].join('')));
-}
-
 function mayBeOnePerson(author: Author, person: Person): boolean {
   const hasNoName = author.name === author.id || [person.email, ...person.ids].includes(person.name);
   // A Latin letter alone is an initial, but one Chinese character can be a whole name.
   const words = wordsOf(person.name).filter((word) => !/^[a-z]$/.test(word));
-  return hasNoName || words.some((word) => nameKey(author.name).includes(word));
+  return hasNoName || words.some((word) => wordsOf(author.name).join('').includes(word));
 }
 
 /** A university can make Brightspace write the username or the student number beside the name, or instead of it. */
@@ -226,7 +222,7 @@ function hasIdInName({ name }: Author, person: Person): boolean {
   const words = name.toLowerCase().split(/[\s_]+/);
   return words.some((word, i) => {
     if (!person.ids.some((id) => id.toLowerCase() === word)) return false;
-    return words.length === 1 || spellingsOf(person.name).has(nameKey(words.toSpliced(i, 1).join(' ')));
+    return words.length === 1 || isSameName(person.name, words.toSpliced(i, 1).join(' '));
   });
 }
 

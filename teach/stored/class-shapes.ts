@@ -132,6 +132,7 @@ const origin: Record<keyof Results.SubmissionOrigin, Check> = {
   contestedBy: maybeText,
   namesake: maybeText,
   isUntouched: mark,
+  statedTime: optional(fields<Results.StatedTime>({ time, filesHash: text, isReplaced: mark })),
   isDraft: mark,
   expected: optional(
     fields<Results.ExpectedWork>({

@@ -11,13 +11,13 @@ import { withPlatformId } from './platform-id';
 
 /** @throws UsageError */
 export function readSavedClass(folder: string): SavedClass {
-  const results = readClassResults('--out', join(folder, CLASS_FILE));
-  return convertRecord(results, readRecord(folder, CLASS_RECORD, CLASS_RECORD_SHAPE));
+  return readWithRecord('--out', join(folder, CLASS_FILE));
 }
 
-/** What the runs into the folder of this `class.json` have found in repositories. The file alone does not say. */
-export function readSnapshots(classFile: string): SavedClass['repositories'] {
-  return readRecord<ClassRecord>(dirname(classFile), CLASS_RECORD, CLASS_RECORD_SHAPE)?.repositories ?? [];
+/** Reads a `class.json`, and the record beside it if there is one. @throws UsageError */
+export function readWithRecord(option: '--out' | '--since', classFile: string): SavedClass {
+  const results = readClassResults(option, classFile);
+  return convertRecord(results, readRecord(dirname(classFile), CLASS_RECORD, CLASS_RECORD_SHAPE));
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Finds the same person in the results of several assignments. It never chooses between two candidates. */
 import { nameWithId } from '#teach/class/describe';
 import type { SubmissionResult } from '#teach/class/results';
-import { wordsOf } from '#teach/gradebook/headers';
+import { isSameName } from '#teach/gradebook/names';
 import { isTestAccount } from '#teach/gradebook/platform-status';
 import type { Person, Roster } from '#teach/gradebook/roster';
 
@@ -79,7 +79,7 @@ export function matchPeople(folders: readonly GradedFolder[], roster: Roster | u
     const marked = authors.map((author) => ({ ...author, ...marksOf(author.identities) }));
     const owners = marked.map((author): TermPerson => {
       const { found, isByName } = candidatesFor(author, known);
-      const hasNamesake = isByName && marked.some((other) => other !== author && share(author.names, other.names));
+      const hasNamesake = isByName && marked.some((other) => other !== author && shareName(author, other));
       if (found.length !== 1 || hasNamesake) {
         const names = found.map(({ identities }) => nameWithId(identities[0]!)).join(' or ');
         const doubt = `In ${folder.path}, it is not certain whether this is ${names}.`;
@@ -180,7 +180,7 @@ function marksOf(identities: readonly PersonFacts[]): Marks {
   const folded = (text?: string): string[] => (text ? [text.toLowerCase().replace(/^0+(?=\d+$)/, '')] : []);
   return {
     marks: MARKS.map((read) => identities.flatMap(read).flatMap(folded)),
-    names: identities.map(({ name }) => wordsOf(name).toSorted().join(' ') || name),
+    names: identities.map(({ name }) => name),
   };
 }
 
@@ -192,8 +192,12 @@ function share(some: readonly string[], others: readonly string[]): boolean {
   return some.some((each) => others.includes(each));
 }
 
+function shareName(one: Marks, other: Marks): boolean {
+  return one.names.some((name) => other.names.some((each) => isSameName(name, each)));
+}
+
 /** Two people with one name are different if, for example, each has another email address. */
 function mayBeOne(one: Marks, other: Marks): boolean {
   const differ = one.marks.some((some, kind) => some.length > 0 && other.marks[kind]!.length > 0);
-  return !differ && share(one.names, other.names);
+  return !differ && shareName(one, other);
 }

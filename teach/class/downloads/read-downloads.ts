@@ -5,6 +5,8 @@ import { basename, posix, resolve, sep } from 'node:path';
 import type { Course } from '#grader/catalogue/course';
 import { UsageError } from '#grader/usage-error';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { commonGroup, membersOf } from '#teach/gradebook/groups';
+import type { Roster } from '#teach/gradebook/roster';
 import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
 
 import { attemptAt } from './addresses';
@@ -17,21 +19,31 @@ import type { Download, Student } from './student';
 /**
  * Finds the students in folders, archives and addresses of repositories. Each is one submission, or contains many.
  *
+ * @param roster tells the groups
  * @throws UsageError for an argument that does not exist
  */
-export async function readDownloads(paths: readonly string[], course: Course): Promise<Download> {
+export async function readDownloads(paths: readonly string[], course: Course, roster?: Roster): Promise<Download> {
   const entries = entriesOf(paths.filter((path) => !isRepositoryAddress(path)));
   const repositories = groupsOf(paths.filter(isRepositoryAddress).map(attemptAt), ({ owner }) => owner);
   const scratch = makeTemporaryFolder('typekv-class-');
   const discard = (): void => discardFiles(scratch);
   try {
     const { attempts, account } = await findAttempts(entries, scratch, course);
-    const found = groupsOf([...joinRenamed(attempts), ...repositories.map(([first]) => first)], ({ owner }) => owner);
+    const uploads = joinRenamed(attempts).map((attempt) => withGroupAsOwner(attempt, roster));
+    const found = groupsOf([...uploads, ...repositories.map(([first]) => first)], ({ owner }) => owner);
     return { students: withSharedIds(withNamesakes(found.map(studentOf))), account, scratch, discard };
   } catch (error) {
     discard();
     throw error;
   }
+}
+
+/** Canvas gives a group's upload the name of the group and the id of a member, which can change between downloads. */
+function withGroupAsOwner(found: FoundAttempt, roster: Roster | undefined): FoundAttempt {
+  const members = found.platform === 'canvas' ? membersOf(found.name, roster?.people ?? []) : [];
+  // The column "hand-in" chooses among hand-ins, so they must stay apart.
+  if (!members.some(({ id }) => id === found.id) || members.some(({ handIn }) => handIn !== undefined)) return found;
+  return { ...found, owner: `canvas group ${commonGroup(members)}` };
 }
 
 /** In messages, an argument has its last name, or as many names as tell it from the other arguments. */

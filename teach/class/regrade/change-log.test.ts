@@ -17,7 +17,8 @@ test.each<[string, Partial<SubmissionResult>, string[]]>([
   ['a lost grade', { state: 'no verdict', score: undefined }, ["'=team,ada,20,,10,"]],
   ["a member's own points", { personal: [{ name: 'a' }, { name: 'b', points: { add: 2 } }] }, ['b,ada,20,20,10,12']],
 ])('the log has a line for each change, and no formula: %s', (_, change, expected) => {
-  const history = [{ before: team, after: { ...team, ...change }, cause: '' }];
+  const before = { ...team, members: [{ name: 'a' }, { name: 'b' }] };
+  const history = [{ before, after: { ...before, ...change }, cause: '' }];
   const lines = parse(changeLines(history, { time: new Date(0), user: 'ines' }));
   expect(lines.map((cells) => cells.slice(1, 7).join())).toEqual(expected);
 });
@@ -41,6 +42,48 @@ test.each(['graded', 'missing', 'unreadable', 'ambiguous', 'no verdict'] as cons
     expect(added?.[9]).toBe('Points added by hand: 0 before, 2 after.');
   },
 );
+
+describe('the log has each change of an imported score, even if the score of no row changes', () => {
+  const [al, bea, cy] = ['Al', 'Bea', 'Cy'].map((name, i) => ({ name, id: `${i + 1}` }));
+  const row = (key: string, score: number | undefined, people: unknown[], more = {}) =>
+    ({ ...team, key, name: key, score, people, ...more }) as SubmissionResult;
+  const missing = (score?: number) => row('cy', score, [cy], { state: 'missing' });
+  const [pair, trio] = [row('blue', 20, [al, bea]), row('blue', 20, [al, bea, cy])];
+  const withheld = row('cy', 0, [cy], { isWithheld: true });
+
+  test.each<[string, (SubmissionResult | undefined)[][], string[]]>([
+    ['a student joins a group', [[pair, trio], [missing(0)]], ['Cy (3),0,20']],
+    [
+      'a student leaves a group',
+      [
+        [trio, pair],
+        [undefined, missing()],
+      ],
+      ['Cy (3),20,'],
+    ],
+    ['a group hands in', [[undefined, trio], [missing()]], ['blue,,20']],
+    [
+      'two hand-ins change their owners',
+      [
+        [row('a', 5, [al]), row('a', 5, [cy])],
+        [row('c', 9, [cy]), row('c', 9, [al])],
+      ],
+      ['Cy (3),9,5', 'Al (1),5,9'],
+    ],
+    [
+      'a namesake gets the hand-in',
+      [[row('a', 5, [al]), row('a', 5, [{ ...al, id: '9' }])]],
+      ['Al (9),,5', 'Al (1),5,'],
+    ],
+    ['a score is confirmed', [[withheld, row('cy', 0, [cy], { confirmedScore: 0 })]], ['Cy (3),,0']],
+    ['a score is withheld', [[row('cy', 0, [cy]), withheld]], ['Cy (3),0,']],
+    ['a roster is added', [[{ ...row('x', 5, []), people: undefined }, row('x', 5, [al])]], []],
+  ])('%s', (_, rows, expected) => {
+    const history = rows.map(([before, after]) => ({ before, after, cause: '' }));
+    const lines = parse(changeLines(history, { time: new Date(0), user: 'ines' }));
+    expect(lines.map((cells) => [cells[1], cells[5], cells[6]].join())).toEqual(expected);
+  });
+});
 
 test('the cause names the files that the instructor has chosen, without their folder or a password', () => {
   const causeOf = (use: string): string | undefined =>

@@ -1,4 +1,4 @@
-/** `changes.csv`: one line for each change of a stored grade, so that an instructor can answer an appeal. */
+/** `changes.csv`: one line for each change of a stored grade or an imported score, so that an instructor can answer an appeal. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -9,12 +9,12 @@ import { compareRows } from '#teach/class/changes';
 import { type Cell, csvLines, csvText } from '#teach/class/csv';
 import { nameWithId } from '#teach/class/describe';
 import { matchRows } from '#teach/class/match-rows';
-import { gradeOf } from '#teach/class/personal-grades';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
-import { withHandPoints } from '#teach/course/work-score';
 import { findHeader } from '#teach/gradebook/headers';
 import { nameOfChoice } from '#teach/hand-in/read-hand-in';
 import { DamagedFile, readStoredText, writeWhole } from '#teach/stored/stored-files';
+
+import { type PersonHistory, type RowHistory, personHistories, rowScore } from './imported-scores';
 
 export const CHANGE_LOG = 'changes.csv';
 
@@ -24,15 +24,8 @@ const HEADER = [
   ...['state before', 'state after', 'cause', 'newly pass', 'newly fail', 'source', 'user'],
 ];
 
-/** A row before and after a run. It is `undefined` if the folder does not have it then. */
-export interface RowHistory {
-  readonly before: SubmissionResult | undefined;
-  readonly after: SubmissionResult | undefined;
-  readonly cause: string;
-}
-
 const ADDED = 'Cause: a new hand-in.';
-const STILL_MISSING = 'Cause: a change of the course file or the roster.';
+export const COURSE_OR_ROSTER = 'Cause: a change of the course file or the roster.';
 
 /**
  * The history of the students who had no hand-in before a run. They may have had a row with a score by hand.
@@ -45,70 +38,113 @@ export function historyWithoutHandIn(earlier: ClassResults, rows: readonly Submi
   const matched = new Set(matches.values());
   const gone = missing.filter((row) => !matched.has(row));
   return [
-    ...gone.map((before) => ({ before, after: undefined, cause: STILL_MISSING })),
+    ...gone.map((before) => ({ before, after: undefined, cause: COURSE_OR_ROSTER })),
     ...rows.map((after) => ({
       before: matches.get(after),
       after,
-      cause: after.state === 'missing' ? STILL_MISSING : ADDED,
+      cause: after.state === 'missing' ? COURSE_OR_ROSTER : ADDED,
     })),
   ];
 }
 
-/** The lines for the rows whose grade differs, and for the people whose own score does. */
-export function changeLines(rows: readonly RowHistory[], run: { time: Date; user: string }): string {
-  const lines = rows.flatMap(({ before, after, cause }) => {
-    const both = [before, after];
-    const row = (after ?? before)!;
-    const points = both.map((each) => (each?.state === 'graded' ? each.earned : undefined));
-    const { gained = [], lost = [] } = before && after ? compareRows(before, after) : {};
-    const use = after?.choice?.use;
-    const chosen =
-      use === undefined || use === before?.choice?.use ? '' : ` Files chosen by hand: ${nameOfChoice(use)}.`;
-    const line = ({ name, scores, added }: ScoreHistory): Cell[] => {
-      const note = differ(added) ? ` Points added by hand: ${added[0]} before, ${added[1]} after.` : '';
-      return [
-        ...[run.time.toISOString(), name, row.key, ...points, ...scores, before?.state, after?.state],
-        ...[(cause + chosen + note).trim(), gained.join(' '), lost.join(' '), row.source, run.user],
-      ];
-    };
-    const scores = both.map((each) => each && rowScore(each));
-    const added = both.map((each) => each?.byHand?.add ?? 0);
-    const isRemoved = after === undefined && row.state !== 'missing';
-    const isChanged = isRemoved || [points, scores, added].some(differ) || gained.length + lost.length > 0;
-    const personal = personalScores(both).filter(
-      (own) => differ(own.added) || (differ(own.scores) && String(own.scores) !== String(scores)),
-    );
-    return [...(isChanged ? [{ name: nameWithId(row), scores, added }] : []), ...personal].map(line);
-  });
-  return csvLines(lines);
+interface LoggedRun {
+  readonly time: Date;
+  readonly user: string;
+  /** Without a course file, the points are imported instead of a score. */
+  readonly importsPoints?: boolean;
 }
 
 /** The values of a row or a person before and after a run. */
-interface ScoreHistory {
+interface Change extends RowHistory {
   readonly name: string;
-  readonly scores: readonly Cell[];
+  readonly scores: readonly (number | undefined)[];
   /** The points that are added by hand. They can change while only `term` knows the score. */
   readonly added: readonly number[];
+}
+
+/** The lines for the rows whose grade differs, and for the people whose imported score these lines do not tell. */
+export function changeLines(rows: readonly RowHistory[], run: LoggedRun): string {
+  const gradeOfRow = run.importsPoints === true ? pointsOf : rowScore;
+  const people = personHistories(rows, gradeOfRow);
+  // A student who joins a group has not lost the score of their missing work, but has changed it for the group's.
+  const continued = new Set(people.flatMap(([before, after]) => (after === undefined ? [] : before?.row)));
+  const changed = rows.filter((row) => {
+    const hasJoined = row.after === undefined && row.before!.state === 'missing' && continued.has(row.before);
+    return !hasJoined && isChanged(row);
+  });
+  const isTold = ([before, after]: PersonHistory): boolean => {
+    const [from, to] = [before, after].map((each) => (each?.score === undefined ? undefined : each.history));
+    const { history } = (to === undefined ? before : after)!;
+    if ((from ?? history) !== history || !changed.includes(history)) return false;
+    const grades = [history.before, history.after].map((row) => row && gradeOfRow(row));
+    return grades[0] === before?.score && grades[1] === after?.score;
+  };
+  const personal = people.filter((history) => {
+    const { scores, added } = personalChange(history);
+    return differ(added) || (differ(scores) && !isTold(history));
+  });
+  return csvLines([...changed.map(rowChange), ...personal.map(personalChange)].map((change) => lineOf(change, run)));
+}
+
+function pointsOf(row: SubmissionResult | undefined): number | undefined {
+  return row?.state === 'graded' ? row.earned : undefined;
 }
 
 function differ([before, after]: readonly Cell[]): boolean {
   return before !== after;
 }
 
-/** A row without a grade stores no score, but `term` gives it the score by hand. */
-function rowScore({ score, byHand, personal }: SubmissionResult): number | undefined {
-  if (personal?.every(({ state }) => state === 'excused') === true) return undefined;
-  return score ?? withHandPoints(undefined, byHand);
+function isChanged(history: RowHistory): boolean {
+  const { before, after, scores, added } = rowChange(history);
+  if (after === undefined && before!.state !== 'missing') return true;
+  const { gained = [], lost = [] } = before && after ? compareRows(before, after) : {};
+  return [[before, after].map(pointsOf), scores, added].some(differ) || gained.length + lost.length > 0;
 }
 
-/** The scores of the people who do not simply get that of their row. */
-function personalScores(rows: readonly (SubmissionResult | undefined)[]): ScoreHistory[] {
-  const people = new Map(rows.flatMap((row) => row?.personal ?? []).map((person) => [nameWithId(person), person]));
-  return [...people].map(([name, person]) => ({
-    name,
-    scores: rows.map((row) => row && gradeOf(person, row, rowScore(row))),
-    added: rows.map((row) => row?.personal?.find((each) => nameWithId(each) === name)?.points?.add ?? 0),
-  }));
+function rowChange(history: RowHistory): Change {
+  const both = [history.before, history.after];
+  return {
+    ...history,
+    name: nameWithId((history.after ?? history.before)!),
+    scores: both.map((row) => row && rowScore(row)),
+    added: both.map((row) => row?.byHand?.add ?? 0),
+  };
+}
+
+function personalChange(both: PersonHistory): Change {
+  const [before, after] = both;
+  const { person, history } = (after ?? before)!;
+  return {
+    before: before?.row,
+    after: after?.row,
+    cause: personalCause(both) ?? history.cause,
+    name: nameWithId(person),
+    scores: both.map((each) => each?.score),
+    added: both.map((each) => each?.added ?? 0),
+  };
+}
+
+function personalCause([before, after]: PersonHistory): string | undefined {
+  if (after?.row.isWithheld === true) return 'Cause: the score is doubtful, and is not imported.';
+  if (before !== undefined && after !== undefined && before.history !== after.history)
+    return `Cause: the student has moved here from the row ${before.row.key}.`;
+  if (before?.row.isWithheld === true && after?.row.confirmedScore !== undefined) return 'Cause: a confirmation.';
+  const { history } = (after ?? before)!;
+  const hasJoinedOrLeft = history.before !== undefined && history.after !== undefined && !(before && after);
+  return hasJoinedOrLeft ? 'Cause: the row has other people.' : undefined;
+}
+
+function lineOf({ before, after, cause, name, scores, added }: Change, run: LoggedRun): Cell[] {
+  const row = (after ?? before)!;
+  const { gained = [], lost = [] } = before && after ? compareRows(before, after) : {};
+  const use = after?.choice?.use;
+  const chosen = use === undefined || use === before?.choice?.use ? '' : ` Files chosen by hand: ${nameOfChoice(use)}.`;
+  const note = differ(added) ? ` Points added by hand: ${added[0]} before, ${added[1]} after.` : '';
+  return [
+    ...[run.time.toISOString(), name, row.key, pointsOf(before), pointsOf(after), ...scores],
+    ...[before?.state, after?.state, (cause + chosen + note).trim(), gained.join(' '), lost.join(' ')],
+    ...[row.source, run.user],
+  ];
 }
 
 /** The file as we have written it, or as a spreadsheet has saved it. */

@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import { VERSION } from '#grader/version';
-import type { SubmissionChange } from '#teach/class/changes';
+import { type SubmissionChange, changesSince } from '#teach/class/changes';
 import { ClassFolder } from '#teach/class/class-folder';
 import { classOptions } from '#teach/class/jobs/class-options';
 import type { Student } from '#teach/class/downloads/student';
@@ -292,4 +292,33 @@ test('a row is not kept if the worksheet has given its student an extension sinc
   await run(['moodle'], sheet('Submitted'));
   const extended = sheet('Submitted - Extension granted until: Friday, 12 March 2027, 11:59 PM');
   await expect(run(['moodle/Ben_2_assignsubmission_file'], extended)).rejects.toThrow('other dates');
+});
+
+describe('a group that hands in again through another member', () => {
+  const people = ['"Ames, Al",101,,,A,Blue', '"Bode, Bea",102,,,A,Blue', '"Cole, Cy",103,,,A,'];
+  const options = (): Options => ({
+    roster: write('roster.csv', ['Student,ID,SIS User ID,SIS Login ID,Section,group', ...people].join('\n')),
+  });
+  const handedIn = ({ rows }: Outcome): string[] => rows.filter((row) => !row.endsWith('missing'));
+
+  test.each([[['second']], [['first', 'second']], [['second', 'first']]])(
+    'stays one row on Canvas: %j',
+    async (paths) => {
+      handInFiles('first/blue_101_9001_', 1);
+      handInFiles('second/blue_102_9107_', 2);
+      const first = await run(['first'], options());
+      const second = await run(paths, options());
+      expect(handedIn(second)).toEqual(['blue-101 2']);
+      expect(changesSince(first.results, second.results)).toMatchObject([{ kind: 'changed' }]);
+    },
+  );
+
+  test('stays one row in plain folders, but two hand-ins at once are ambiguous', async () => {
+    for (const path of ['first/Al Ames', 'first/Cy Cole', 'both/Al Ames', 'both/Bea Bode']) handIn(path, 1);
+    handIn('second/Bea Bode', 2);
+    await run(['first'], options());
+    expect(handedIn(await run(['second/Bea Bode'], options()))).toEqual(['al-ames 2', 'cy-cole 1']);
+    const { rows } = await run(['both'], { ...options(), remove: ['al-ames'] });
+    expect(rows.filter((row) => row.endsWith('ambiguous'))).toHaveLength(2);
+  });
 });

@@ -10,6 +10,7 @@ import { VERSION } from '#grader/version';
 import { type ChangeCauses, type SubmissionChange, describeCauses } from '#teach/class/changes';
 import { withDistinctNames } from '#teach/class/describe';
 import { fromStored } from '#teach/class/jobs/class-options';
+import { matchRows } from '#teach/class/match-rows';
 import { hasClassResults } from '#teach/class/read-results';
 import type { ClassResults, SubmissionResult } from '#teach/class/results';
 import type { FoundClass, Submission } from '#teach/class/submission';
@@ -17,15 +18,17 @@ import type { RowSettings } from '#teach/course/counting-work';
 import type { KnownStudent } from '#teach/gradebook/class-gradebook';
 import { hasSameOwnTests, ownSourcesHash } from '#teach/own-tests/same-tests';
 import { predatesConfirmations, withDefaultsOf } from '#teach/stored/convert-class';
-import { readSavedClass, readSnapshots } from '#teach/stored/read-saved-class';
+import { readSavedClass, readWithRecord } from '#teach/stored/read-saved-class';
 
-import { type RowHistory, historyWithoutHandIn } from './change-log';
+import { COURSE_OR_ROSTER, historyWithoutHandIn } from './change-log';
 import { changedGrade } from './changed-grades';
 import { type CurrentRow, type RunSettings, checkKept, checkNotTooLate } from './check-kept';
+import type { RowHistory } from './imported-scores';
 import { RepositoryLog } from './repository-log';
 import { RowPlan } from './row-plan';
 import { type RowRules, differentRules, rowRules } from './row-rules';
 import { type ClassRecord, type RowRecord, type SavedClass, type SavedRow, forRecord } from './saved-class';
+import { type EarlierRow, statedTimeOf } from './stated-time';
 
 const OTHER_TYPEKV = 'Another version of TypeKV has graded this hand-in.';
 
@@ -37,15 +40,18 @@ export class Regrade {
   readonly plan: RowPlan;
   readonly repositories: RepositoryLog;
   private readonly saved: SavedClass | undefined;
+  /** The run that `--since` names. */
+  private readonly since: SavedClass | undefined;
   private readonly records = new Map<string, RowRecord>();
   private readonly current = new Map<string, CurrentRow>();
 
   /** @throws UsageError */
   constructor(private readonly run: RunSettings) {
-    this.saved = run.out !== undefined && hasClassResults(run.out) ? readSavedClass(run.out) : undefined;
+    const { out, since } = run;
+    this.saved = out !== undefined && hasClassResults(out) ? readSavedClass(out) : undefined;
+    this.since = since === undefined ? undefined : readWithRecord('--since', since);
     this.plan = new RowPlan(this.saved, run);
-    const others = run.since === undefined ? [] : readSnapshots(run.since);
-    this.repositories = new RepositoryLog(this.saved?.repositories, others);
+    this.repositories = new RepositoryLog(this.saved?.repositories, this.since?.repositories ?? []);
   }
 
   get storedRows(): readonly SubmissionResult[] {
@@ -82,6 +88,22 @@ export class Regrade {
     if (this.plan.kept.length > 0) checkKept(this.saved!, this.plan.kept, this.current, this.run);
     const standIns = this.plan.kept.map(({ result }) => ({ ...result, files: new Map() }));
     return [...this.plan.matches.map(() => undefined), ...standIns];
+  }
+
+  /** Says for which files the setting `submitted` of each student of this run was entered. */
+  withStatedTimes(submissions: readonly Submission[], settings: readonly RowSettings[] = []): readonly Submission[] {
+    const { saved, since, plan } = this;
+    const matches = matchRows(since?.rows.map(({ result }) => result) ?? [], submissions);
+    const earlierRow = (i: number): EarlierRow | undefined => {
+      const replaced = plan.matches[i]?.row;
+      if (replaced !== undefined) return { row: replaced, saved: saved! };
+      const row = since?.rows.find(({ result }) => result === matches.get(submissions[i]!));
+      return row && { row, saved: since! };
+    };
+    return submissions.map((submission, i) => {
+      if (i >= plan.matches.length) return submission;
+      return { ...submission, statedTime: statedTimeOf(submission, settings[i]?.submitted, earlierRow(i)) };
+    });
   }
 
   /**
@@ -130,7 +152,7 @@ export class Regrade {
     });
   }
 
-  /** What this run does to each row that it does not keep. The first run into a folder changes nothing. */
+  /** What this run does to each row. The first run into a folder changes nothing. */
   history(results: ClassResults): readonly RowHistory[] {
     if (this.saved === undefined) return [];
     const replaced = this.replacedRows();
@@ -148,7 +170,11 @@ export class Regrade {
       return { before: row.result, after, cause: cause || GRADED_AGAIN };
     });
     const added = graded.filter(({ key }) => !replaced.has(key));
-    return [...gone, ...others, ...historyWithoutHandIn(this.saved.results, added)];
+    const stayed = this.plan.kept.map(({ result }) => {
+      const after = results.submissions.find(({ key }) => key === result.key);
+      return { before: result, after, cause: COURSE_OR_ROSTER };
+    });
+    return [...gone, ...others, ...stayed, ...historyWithoutHandIn(this.saved.results, added)];
   }
 
   /** The saved rows of the students of this run, by key. */

@@ -5,6 +5,7 @@ import { visibleText } from '#kit/visible-text';
 import type { Download, Student } from '#teach/class/downloads/student';
 import type { SubmissionResult } from '#teach/class/results';
 import type { FoundClass, Submission } from '#teach/class/submission';
+import type { Roster } from '#teach/gradebook/roster';
 import { isRepositoryAddress } from '#teach/hand-in/git-addresses';
 import { hashOfFiles } from '#teach/hand-in/part-files';
 
@@ -42,10 +43,10 @@ export class RowPlan {
   }
 
   /** The students of a download, followed by those whose rows are kept. */
-  withKept({ students, account }: Download): readonly Student[] {
+  withKept({ students, account }: Download, roster?: Roster): readonly Student[] {
     const rows = this.saved?.rows ?? [];
     this.removed = new Set(this.named);
-    this.matches = findRows(students.map(forRecord), rows, this.removed).map((match, i) =>
+    this.matches = findRows(students.map(forRecord), rows, this.removed, roster).map((match, i) =>
       this.namesakes.has(i) ? undefined : match && this.withRemovals(match),
     );
     const replaced = new Set(this.matches.map((match) => match?.row));

@@ -3,7 +3,9 @@ import { UsageError } from '#grader/usage-error';
 import { visibleText } from '#kit/visible-text';
 import { type Student, areGroupAndStudent } from '#teach/class/downloads/student';
 import { rowsNamedIn } from '#teach/class/mailed-work';
-import { wordsOf } from '#teach/gradebook/headers';
+import { groupsOnRoster } from '#teach/gradebook/match-roster';
+import { isSameName } from '#teach/gradebook/names';
+import type { Roster } from '#teach/gradebook/roster';
 
 import type { SavedRow } from './saved-class';
 
@@ -15,6 +17,7 @@ export interface RowMatch {
 
 /**
  * @param removed a name matches these rows first
+ * @param roster tells the groups
  * @returns in the order of the students
  * @throws UsageError if a name does not tell which row is a student's
  */
@@ -22,18 +25,22 @@ export function findRows(
   students: readonly Student[],
   rows: readonly SavedRow[],
   removed: ReadonlySet<SavedRow>,
+  roster?: Roster,
 ): readonly (RowMatch | undefined)[] {
   const matches = new Map<Student, RowMatch>();
   const free = new Set(rows);
   const marks = new Map([...students, ...rows.map(({ student }) => student)].map((each) => [each, marksOf(each)]));
   const names = new Map(rows.map((row) => [row, namesOf(row)]));
+  const isOneGroup = groupComparison(students, rows, roster);
   /** Matches the pairs in which neither has another candidate, and returns the other students with candidates. */
   const match = (isByName: boolean, fits: (student: Student, row: SavedRow) => boolean): [Student, SavedRow[]][] => {
     const found = students
       .filter((student) => !matches.has(student))
       .map((student): [Student, SavedRow[]] => [
         student,
-        [...free].filter((row) => fits(student, row) && !areDifferent(student, row.student)),
+        [...free].filter(
+          (row) => fits(student, row) && (isOneGroup(student, row) || !areDifferent(student, row.student)),
+        ),
       ]);
     for (const [student, [row, other]] of found) {
       if (row === undefined || other !== undefined) continue;
@@ -46,8 +53,9 @@ export function findRows(
   const share = (kind: keyof Marks, student: Student, row: SavedRow): boolean =>
     marks.get(student)![kind].some((mark) => marks.get(row.student)![kind].includes(mark));
   for (const kind of ['account', 'place', 'source'] as const) match(false, (student, row) => share(kind, student, row));
-  const nameOf = new Map(students.map((student) => [student, nameKey(student.name)]));
-  const hasName = (student: Student, row: SavedRow): boolean => names.get(row)!.includes(nameOf.get(student)!);
+  match(false, (student, row) => !removed.has(row) && isOneGroup(student, row));
+  const hasName = (student: Student, row: SavedRow): boolean =>
+    names.get(row)!.some((name) => isSameName(name, student.name));
   match(true, (student, row) => removed.has(row) && (hasName(student, row) || isMailedFor(student, row, rows)));
   const [unclear] = match(true, (student, row) => !removed.has(row) && hasName(student, row));
   if (unclear !== undefined) throw new UsageError(visibleText(unclearMessage(...unclear)));
@@ -58,6 +66,25 @@ export function findRows(
     if (doubled.length > 0) throw new UsageError(visibleText(doubledMessage(student, doubled)));
   }
   return students.map((student) => matches.get(student));
+}
+
+/**
+ * A group's hand-in can have the id or the name of any member. So only the roster tells that it is from the group of a
+ * row. A row that was graded for one person is no group's, and a mailed file replaces no upload.
+ */
+function groupComparison(
+  students: readonly Student[],
+  rows: readonly SavedRow[],
+  roster: Roster | undefined,
+): (student: Student, row: SavedRow) => boolean {
+  const groups = new Map<Student, string | undefined>();
+  const stored = rows.filter(({ result }) => (result.people?.length ?? 0) > 1).map(({ student }) => student);
+  if (roster !== undefined && stored.length > 0)
+    for (const some of [students, stored]) groupsOnRoster(roster, some).forEach((key, i) => groups.set(some[i]!, key));
+  return (student, { student: earlier }) =>
+    groups.get(student) !== undefined &&
+    groups.get(student) === groups.get(earlier) &&
+    student.platform === earlier.platform;
 }
 
 /** Whether a hand-in from no platform is named after the student of a row from one, and fits no other row better. */
@@ -96,12 +123,7 @@ function areDifferent(one: Student, other: Student): boolean {
 
 /** What an instructor may call a file or a folder with the work of this row. */
 function namesOf({ student, result: { name, key, id, email, login } }: SavedRow): string[] {
-  return [student.name, name, key, id, email, login].flatMap((text) => (text === undefined ? [] : nameKey(text)));
-}
-
-/** Ignores case, accents, and the order of the words. */
-function nameKey(name: string): string {
-  return wordsOf(name).sort().join(' ') || name;
+  return [student.name, name, key, id, email, login].filter((text) => text !== undefined);
 }
 
 function unclearMessage({ attempts }: Student, candidates: readonly SavedRow[]): string {
