@@ -15,6 +15,9 @@ import type { Security } from '#server/grpc/security';
 import type { ClusterIdentity } from '#cluster/cluster-identity';
 import { isWrongStore } from '#server/grpc/check-identity';
 
+/** The longest attempt: 23 days. Node's timers and the deadlines of grpc-js overflow at 2^31 milliseconds. */
+const ATTEMPT_MS_MAX = 2_000_000_000;
+
 /**
  * A client's connections to stores over gRPC: one per store, opened at its first call.
  *
@@ -62,7 +65,13 @@ export class GrpcConnection implements StoreConnection {
     if (known === undefined) return { kind: 'refused', ...(this.directory.isRemoved(storeId) && { isRemoved: true }) };
     const { address } = known.channel.target;
     const calledAt = performance.now();
-    const outcome = await known.send({ method, request: encode(method, request), calledAt, timeoutMs, maxMs });
+    const outcome = await known.send({
+      method,
+      request: encode(method, request),
+      calledAt,
+      timeoutMs: Math.min(timeoutMs, ATTEMPT_MS_MAX),
+      maxMs: Math.min(maxMs, ATTEMPT_MS_MAX),
+    });
     if (!('error' in outcome)) return { kind: 'answered', response: outcome.response };
     if (outcome.error.code === status.UNIMPLEMENTED) throw new NotOffered(outcome.error.details);
     if (outcome.error.code === status.INVALID_ARGUMENT) throw new RequestRefused(outcome.error.details);
