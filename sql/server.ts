@@ -2,6 +2,7 @@ import { type AddressInfo, type Server, type Socket, createServer } from 'node:n
 import { TLSSocket, createSecureContext } from 'node:tls';
 import { getHeapStatistics } from 'node:v8';
 
+import { UnfinishedMessages } from '#cluster/services/unfinished-messages';
 import { sqlError } from '#kit/sql/errors';
 
 import { memoryLimits } from './limits/server-memory';
@@ -9,6 +10,7 @@ import { ClientConnection } from './protocol/connection';
 import { refusalPacket } from './protocol/handshake';
 import { type CanPeerReceive, untilPeerIsGone } from './protocol/half-close';
 import { Packets } from './protocol/packets';
+import { PACKET_BYTES_MAX } from './session/variables';
 import { SqlNode, type SqlNodeOptions } from './sql-node';
 
 export interface SqlServerOptions extends SqlNodeOptions {
@@ -33,6 +35,8 @@ export interface SqlServerOptions extends SqlNodeOptions {
 /** How long a client may take to log in, or to close after its session, in milliseconds: MySQL's `connect_timeout`. */
 const CONNECT_MS = 10_000;
 
+const UNFINISHED_LIMITS = { sharedBytes: 128 * 1024 * 1024, messageBytesMax: PACKET_BYTES_MAX };
+
 /** Serves the MySQL protocol on top of a cluster. Several servers can serve the same cluster. */
 export class SqlServer {
   private readonly node: SqlNode;
@@ -40,6 +44,9 @@ export class SqlServer {
   private readonly loggedIn = new Set<Socket>();
   /** The connections without a session, with their deadlines. The oldest is first. */
   private readonly waiting = new Map<Socket, NodeJS.Timeout>();
+  private readonly unfinished = new UnfinishedMessages(UNFINISHED_LIMITS, (delayMs, callback) =>
+    setTimeout(callback, delayMs).unref(),
+  );
   private connections = 0;
 
   constructor(private readonly options: SqlServerOptions) {
@@ -84,6 +91,7 @@ export class SqlServer {
       connectionId: id,
       parse: (sql, settings) => this.node.parse(sql, settings),
       memory: this.node.memory,
+      unfinished: this.unfinished,
       startSession: async ({ user, database }) => {
         if (!this.loggedIn.has(socket)) this.admit(socket);
         if (database !== undefined) await this.node.confirmSchema();

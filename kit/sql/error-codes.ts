@@ -58,6 +58,7 @@ export const ERROR_CODES = {
   ER_MIX_OF_GROUP_FUNC_AND_FIELDS: { code: 1140, sqlState: '42000' },
   ER_NO_SUCH_TABLE: { code: 1146, sqlState: '42S02' },
   ER_NET_PACKET_TOO_LARGE: { code: 1153, sqlState: '08S01' },
+  ER_NET_READ_INTERRUPTED: { code: 1159, sqlState: '08S01' },
   ER_WRONG_COLUMN_NAME: { code: 1166, sqlState: '42000' },
   ER_BLOB_KEY_WITHOUT_LENGTH: { code: 1170, sqlState: '42000' },
   ER_UPDATE_WITHOUT_KEY_IN_SAFE_MODE: { code: 1175, sqlState: 'HY000' },

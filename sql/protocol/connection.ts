@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 
+import type { UnfinishedMessages } from '#cluster/services/unfinished-messages';
 import { type SqlError, sqlError } from '#kit/sql/errors';
 import type { ServerMemory } from '#sql/limits/server-memory';
 import { errorForClient } from '#sql/session/error-for-client';
@@ -20,7 +21,7 @@ import {
   readLogin,
   authSwitchRequest,
 } from './handshake';
-import { PacketTooLarge, Packets } from './packets';
+import { PacketDropped, PacketTooLarge, Packets } from './packets';
 import { MalformedPacket } from './payload';
 import { errorPacket } from './responses';
 
@@ -32,6 +33,7 @@ export interface ClientConnectionOptions {
   readonly encrypt?: (stream: Duplex) => Duplex;
   readonly parse: Parse;
   readonly memory: ServerMemory;
+  readonly unfinished: UnfinishedMessages;
   readonly startSession: (login: Pick<Login, 'user' | 'database'>) => Promise<SqlSession>;
 }
 
@@ -51,7 +53,7 @@ export class ClientConnection {
     private readonly socket: Socket,
     private readonly options: ClientConnectionOptions,
   ) {
-    this.packets = new Packets(socket);
+    this.packets = new Packets(socket, options.unfinished);
     // A statement can run for long without writing anything, so it cannot notice by itself that its client is gone.
     socket.on('close', () => this.commands?.session.close());
     // A client that does not read its result is idle, too. Its statement would hold its rows forever.
@@ -136,5 +138,9 @@ function errorOfProtocol(error: unknown): SqlError {
   if (error instanceof MalformedPacket) return sqlError('ER_MALFORMED_PACKET', 'Malformed communication packet');
   if (error instanceof PacketTooLarge)
     return sqlError('ER_NET_PACKET_TOO_LARGE', `Got a packet bigger than 'max_allowed_packet' bytes`);
+  if (error instanceof PacketDropped)
+    return error.reason === 'slow'
+      ? sqlError('ER_NET_READ_INTERRUPTED', `Got timeout reading communication packets: ${error.message}`)
+      : sqlError('ER_OUT_OF_SORTMEMORY', `Out of memory: ${error.message}`);
   return errorForClient(error);
 }

@@ -1,6 +1,14 @@
 import type { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 
+import {
+  DROP_REASONS,
+  type DropReason,
+  type MessageSource,
+  SMALL_MESSAGE_BYTES,
+  type UnfinishedMessages,
+} from '#cluster/services/unfinished-messages';
+
 import { Payload } from './payload';
 
 /**
@@ -17,6 +25,15 @@ export class PacketTooLarge extends Error {
   override readonly name = 'PacketTooLarge';
 }
 
+/** The server has given up an unfinished payload. */
+export class PacketDropped extends Error {
+  override readonly name = 'PacketDropped';
+
+  constructor(readonly reason: DropReason) {
+    super(DROP_REASONS[reason]);
+  }
+}
+
 /**
  * Reads and writes the packets of MySQL's protocol. The packets of a command and its response have consecutive sequence
  * numbers.
@@ -30,7 +47,25 @@ export class Packets {
   private wake: () => void = () => undefined;
   private readonly onEvent = (): void => this.wake();
 
-  constructor(private stream: Duplex) {
+  private waitsForBudget = false;
+  private dropped: PacketDropped | undefined;
+  private readonly source: MessageSource = {
+    pause: () => void (this.waitsForBudget = true),
+    resume: () => {
+      this.waitsForBudget = false;
+      this.wake();
+    },
+    drop: (reason) => {
+      this.dropped = new PacketDropped(reason);
+      this.wake();
+    },
+  };
+
+  /** @param budget counts each payload until it is complete */
+  constructor(
+    private stream: Duplex,
+    private readonly budget?: UnfinishedMessages,
+  ) {
     this.listen();
   }
 
@@ -67,20 +102,30 @@ export class Packets {
   /**
    * Reads the client's next payload. Returns `undefined` if the connection has ended.
    * @throws PacketTooLarge if the payload is longer than `maxBytes`. After that, the connection cannot be read any more
+   * @throws PacketDropped with the same consequence
    */
   async next(maxBytes: number): Promise<Buffer | undefined> {
     const pieces: Buffer[] = [];
-    for (let total = 0; ;) {
-      const header = await this.read(HEADER_BYTES);
-      if (header === undefined) return undefined;
-      const length = header.readUIntLE(0, 3);
-      this.sequence = (header[3]! + 1) & 0xff;
-      total += length;
-      if (total > maxBytes) throw new PacketTooLarge(`a packet of ${total} bytes`);
-      const piece = await this.read(length);
-      if (piece === undefined) return undefined;
-      pieces.push(piece);
-      if (length < PACKET_MAX) return pieces.length === 1 ? piece : Buffer.concat(pieces);
+    try {
+      for (let total = 0; ;) {
+        const header = await this.read(HEADER_BYTES);
+        if (header === undefined) return undefined;
+        const length = header.readUIntLE(0, 3);
+        this.sequence = (header[3]! + 1) & 0xff;
+        total += length;
+        if (total > maxBytes) throw new PacketTooLarge(`a packet of ${total} bytes`);
+        if (this.stream.readableLength < length) this.budget?.add(this.source, 0);
+        // A stream buffers as much as its largest read has asked for, also later, while nobody reads it.
+        for (let left = length; left > 0; left -= SMALL_MESSAGE_BYTES) {
+          const piece = await this.read(Math.min(left, SMALL_MESSAGE_BYTES));
+          if (piece === undefined) return undefined;
+          pieces.push(piece);
+          if (total > SMALL_MESSAGE_BYTES) this.budget?.add(this.source, piece.length);
+        }
+        if (length < PACKET_MAX) return pieces.length === 1 ? pieces[0] : Buffer.concat(pieces);
+      }
+    } finally {
+      this.budget?.finish(this.source);
     }
   }
 
@@ -88,9 +133,9 @@ export class Packets {
    * Reads exactly `count` bytes. It must not read ahead, because the following bytes may belong to the TLS handshake.
    */
   private async read(count: number): Promise<Buffer | undefined> {
-    if (count === 0) return Buffer.alloc(0);
     for (;;) {
-      const found = this.stream.read(count) as Buffer | null;
+      if (this.dropped !== undefined) throw this.dropped;
+      const found = this.waitsForBudget ? null : (this.stream.read(count) as Buffer | null);
       if (found !== null) return found.length === count ? found : undefined;
       if (this.stream.readableEnded || this.stream.destroyed) return undefined;
       await this.untilWoken();

@@ -47,3 +47,14 @@ test('a decimal with too many digits is a double, or is refused if no double hol
   expect(read(decimal, `-${'1'.repeat(300)}.${'1'.repeat(300)}`)).toBe(-Number('1'.repeat(300)));
   expect(() => read(decimal, '9'.repeat(1_000))).toThrow(expect.objectContaining({ code: 1367 }));
 });
+
+test('long data that no execution uses is freed after 10 minutes, and the next execution says so', () => {
+  jest.useFakeTimers();
+  const pool = new MemoryPool(1_000, POOL.refusal);
+  const parameters = new Parameters(1, new MemoryAccount(pool));
+  parameters.addPiece(0, Buffer.alloc(100));
+  jest.advanceTimersByTime(10 * 60_000);
+  jest.useRealTimers();
+  expect(pool.usedBytes).toBe(0);
+  expect(() => parameters.read(Buffer.alloc(20), DEFAULT_TEXT_SETTINGS)).toThrow('not executed within 10 minutes');
+});

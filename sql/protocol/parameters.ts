@@ -20,6 +20,8 @@ const UNSIGNED_FLAG = 0x80;
 const PARAMETERS_AT = 10;
 /** The memory of a piece of a long value, besides its bytes. */
 const PIECE_BYTES = 256;
+/** The time from the first piece to the execution. Otherwise an idle session could keep the memory of all others. */
+const LONG_DATA_MS = 10 * 60_000;
 
 interface ParameterType {
   readonly type: number;
@@ -37,6 +39,7 @@ export class Parameters {
   private takenBytes = 0;
   /** The command that sends a piece has no response, so its error waits for the execution. */
   private error: SqlError | undefined;
+  private deadline: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly count: number,
@@ -49,9 +52,13 @@ export class Parameters {
       this.keep(index, piece);
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
-      this.reset();
-      this.error = error;
+      this.fail(error);
     }
+  }
+
+  private fail(error: SqlError): void {
+    this.reset();
+    this.error = error;
   }
 
   private keep(index: number, piece: Buffer): void {
@@ -61,6 +68,7 @@ export class Parameters {
       throw sqlError('ER_NET_PACKET_TOO_LARGE', "The parameters are longer than 'max_allowed_packet' bytes");
     this.memory.take(PIECE_BYTES + piece.length);
     this.takenBytes += PIECE_BYTES + piece.length;
+    this.deadline ??= setTimeout(() => this.fail(notExecuted()), LONG_DATA_MS).unref();
 
     if (!this.long.has(index)) this.long.set(index, []);
     // The piece is copied, because it can be a small part of the socket's buffer.
@@ -69,6 +77,8 @@ export class Parameters {
 
   reset(): void {
     if (this.long.size > 0) this.long.clear();
+    clearTimeout(this.deadline);
+    this.deadline = undefined;
     this.memory.adjust(-this.takenBytes);
     this.takenBytes = 0;
     this.longBytes = 0;
@@ -104,6 +114,11 @@ export class Parameters {
     }
     return values;
   }
+}
+
+function notExecuted(): SqlError {
+  const reason = `the statement was not executed within ${LONG_DATA_MS / 60_000} minutes after its long data`;
+  return sqlError('ER_NET_READ_INTERRUPTED', `Got timeout reading communication packets: ${reason}`);
 }
 
 function incorrectArguments(reason: string): SqlError {

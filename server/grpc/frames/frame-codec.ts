@@ -26,6 +26,11 @@ export class FrameReader {
   /** @param payloadBytesMax a longer frame is refused at its header */
   constructor(public payloadBytesMax: number) {}
 
+  /** How many bytes of the next frame have arrived. */
+  get unfinishedBytes(): number {
+    return this.bytes;
+  }
+
   /** The size of the payload that has begun to arrive; 0 if there is none. */
   get announcedBytes(): number {
     return this.neededBytes - HEADER_BYTES;

@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { Metadata } from '@grpc/grpc-js';
 
+import type { UnfinishedMessages } from '#cluster/services/unfinished-messages';
 import { bytesOf } from '#kit/bytes';
 import { type Security, secureContextOf, usesTls } from '#server/grpc/security';
 import { FRAMES_HEADER, FrameSocket, WITH_ACKS } from './frame-socket';
@@ -13,6 +14,14 @@ export interface ServedCall extends EventEmitter {
   readonly metadata: Metadata;
   sendMetadata(metadata: Metadata): void;
   getPeer(): string;
+  getPath(): string;
+}
+
+/** The part of the server that limits its connections. */
+export interface FrameLimits {
+  /** Called for each frame, with its connection and the `host:port` of the gRPC stream that it serves. */
+  usedFrames(socket: Socket, peer: string): void;
+  budgetFor(path: string): UnfinishedMessages;
 }
 
 /** Serves a stream on its connection for frames. @returns the handler of each frame */
@@ -30,10 +39,9 @@ interface Offer {
 export class FrameOffers {
   private readonly offers = new Map<string, Offer>();
 
-  /** @param used called for each frame, with its connection and the `host:port` of the gRPC stream that it serves */
   constructor(
     private readonly security: Security | undefined,
-    private readonly used: (socket: Socket, peer: string) => void,
+    private readonly limits: FrameLimits,
   ) {}
 
   /** Sends a ticket, if the caller has asked for one. */
@@ -64,12 +72,13 @@ export class FrameOffers {
       if (offer === undefined) return frames.destroy();
       this.offers.delete(ticket);
       const peer = offer.call.getPeer();
-      this.used(socket, peer);
+      this.limits.usedFrames(socket, peer);
       frames.sendsAcks = true;
+      frames.budget = this.limits.budgetFor(offer.call.getPath());
       frames.write(bytesOf(WITH_ACKS));
       const receive = offer.serve(frames);
       frames.receive = (payload) => {
-        this.used(socket, peer);
+        this.limits.usedFrames(socket, peer);
         receive(payload);
       };
     });

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 
+import type { MessageSource, UnfinishedMessages } from '#cluster/services/unfinished-messages';
 import type { SilenceWatch } from '#server/grpc/channel/silence-watch';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
 import { FrameReader, HEADER_BYTES, writeHeader } from './frame-codec';
@@ -50,10 +51,19 @@ export class FrameSocket {
   receive: (payload: Buffer) => void = () => undefined;
   /** The store's side: set once the ticket is accepted, so that a stranger gets no answer. */
   sendsAcks = false;
+  /** The store's side: counts the frame that has begun to arrive. */
+  budget: UnfinishedMessages | undefined;
   /** When a large frame has last made progress, in either direction, as a value of `performance.now()`. */
   transferredAt = -Infinity;
   private ackedAt = -Infinity;
   private pausedAcks: NodeJS.Timeout | undefined;
+  private isPausedByOwner = false;
+  private waitsForBudget = false;
+  private readonly source: MessageSource = {
+    pause: () => this.waitForBudget(true),
+    resume: () => this.waitForBudget(false),
+    drop: () => this.destroy(),
+  };
 
   /**
    * @param greeted called with the first frame
@@ -75,7 +85,10 @@ export class FrameSocket {
       greeted(payload);
     };
     // `close` follows each error, and the owner handles that.
-    socket.on('error', () => undefined).on('close', () => clearInterval(this.pausedAcks));
+    socket.on('error', () => undefined).on('close', () => {
+      this.budget?.finish(this.source);
+      clearInterval(this.pausedAcks);
+    });
     socket.on('data', (chunk: Buffer) => {
       watch?.heard();
       try {
@@ -83,6 +96,7 @@ export class FrameSocket {
       } catch {
         socket.destroy();
       }
+      this.count(chunk, reader.unfinishedBytes);
       if (reader.announcedBytes >= LARGE_FRAME_BYTES) this.transferred(RECEIVING_MS);
       else this.acknowledge();
     });
@@ -120,16 +134,15 @@ export class FrameSocket {
     this.socket.on(event, listener);
   }
 
-  /** Stops reading. Acknowledgements continue, because backpressure is not silence. */
+  /** Stops reading. */
   pause(): void {
-    this.socket.pause();
-    if (!this.socket.destroyed) this.pausedAcks ??= setInterval(() => this.acknowledge(), ACK_MS / 2).unref();
+    this.isPausedByOwner = true;
+    this.applyPause();
   }
 
   resume(): void {
-    clearInterval(this.pausedAcks);
-    this.pausedAcks = undefined;
-    this.socket.resume();
+    this.isPausedByOwner = false;
+    this.applyPause();
   }
 
   /** Closes the connection after the frames that were written. */
@@ -139,6 +152,30 @@ export class FrameSocket {
 
   destroy(): void {
     this.socket.destroy();
+  }
+
+  private count(chunk: Buffer, unfinishedBytes: number): void {
+    if (unfinishedBytes <= chunk.length) this.budget?.finish(this.source);
+    if (unfinishedBytes > 0) this.budget?.add(this.source, Math.min(unfinishedBytes, chunk.length));
+  }
+
+  private waitForBudget(waits: boolean): void {
+    this.waitsForBudget = waits;
+    this.applyPause();
+  }
+
+  /** Acknowledgements continue during a pause, because backpressure is not silence. */
+  private applyPause(): void {
+    if (!this.isPausedByOwner && !this.waitsForBudget) {
+      clearInterval(this.pausedAcks);
+      this.pausedAcks = undefined;
+      return void this.socket.resume();
+    }
+    this.socket.pause();
+    if (this.socket.destroyed) return;
+    // The caller extends the timeout of a large request while the store says that it is receiving it.
+    const acknowledge = (): void => (this.waitsForBudget ? this.transferred(0) : this.acknowledge());
+    this.pausedAcks ??= setInterval(acknowledge, RECEIVING_MS).unref();
   }
 
   private receiveControl(kind: number): void {

@@ -80,7 +80,7 @@ export async function startStoreServer({
   ];
   const connections = new ServerConnections({ allowOtherUsers: security !== undefined || allowOtherUsers, refused });
   const server = new Server(connections.options({ ...STORE_OPTIONS, interceptors }));
-  const offers = new FrameOffers(security, (socket, peer) => connections.usedFrames(socket, peer));
+  const offers = new FrameOffers(security, connections);
   const service = new StoreService(handlers, offers);
   service.addTo(server);
   if (inspect !== undefined) addInspection(server, inspect);

@@ -1,9 +1,12 @@
 import type { Socket } from 'node:net';
 import { ServerInterceptingCall, type ServerInterceptor, type ServerOptions } from '@grpc/grpc-js';
 import { TinyKvService } from '#cluster/services/gen/tinykvpb';
+import { UnfinishedMessages } from '#cluster/services/unfinished-messages';
+import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
 import { ConnectionLimit } from '#server/system/connection-limit';
 import { USER_GATE } from '#server/system/user-gate';
 import { RefusedConnections } from './refused-connections';
+import { countedCall } from './unfinished-calls';
 
 /** A connection without an open call is closed after this time. gRPC tells the client, which reconnects on demand. */
 const IDLE_MS = 20_000;
@@ -13,6 +16,11 @@ const IDLE_MS = 20_000;
  * connections on which gRPC cannot tell the client.
  */
 const FIRST_CALL_MS = 45_000;
+
+/** The open calls of one connection. The client of a further call waits until one has ended. */
+const CALLS_MAX = 1_024;
+
+const UNFINISHED_LIMITS = { sharedBytes: 64 * 1024 * 1024, messageBytesMax: MAX_STORE_MESSAGE_BYTES };
 
 /** The calls that show that a connection comes from another store. */
 const CALLS_OF_STORES: readonly string[] = [TinyKvService.raft, TinyKvService.batchRaft, TinyKvService.snapshot].map(
@@ -26,12 +34,17 @@ export interface Admission {
   readonly refused?: (reason: string, caller: string) => void;
 }
 
-/** The connections of a gRPC server. It checks their users, limits their number, and prefers those of other stores. */
+/**
+ * The connections of a gRPC server. It checks their users, limits their number and their unfinished messages, and
+ * prefers those of other stores.
+ */
 export class ServerConnections {
   private readonly limit = new ConnectionLimit({ firstRequestMs: FIRST_CALL_MS });
   /** The sockets by the client's `host:port`, which is all that a call knows about its connection. */
   private readonly sockets = new Map<string, Socket>();
   private readonly refused = new RefusedConnections();
+  /** Stores have a budget of their own, so that clients cannot delay Raft. */
+  private readonly unfinished = { ofClients: newBudget(), ofStores: newBudget() };
 
   constructor(private readonly admission: Admission = {}) {}
 
@@ -42,8 +55,13 @@ export class ServerConnections {
 
   /** Adds to the options of the server. A call that one of their interceptors rejects does not count as a use. */
   options(others: ServerOptions): ServerOptions {
-    const interceptors = [...(others.interceptors ?? []), this.recordUse];
-    return { ...others, 'grpc.max_connection_idle_ms': IDLE_MS, interceptors };
+    const interceptors = [this.countUnfinished, ...(others.interceptors ?? []), this.recordUse];
+    return { ...others, 'grpc.max_connection_idle_ms': IDLE_MS, 'grpc.max_concurrent_streams': CALLS_MAX, interceptors };
+  }
+
+  /** The budget for the messages of a method, on gRPC and in frames. */
+  budgetFor(path: string): UnfinishedMessages {
+    return CALLS_OF_STORES.includes(path) ? this.unfinished.ofStores : this.unfinished.ofClients;
   }
 
   /** Takes a new connection, which may be paused. @param serve is called if the connection is admitted */
@@ -89,6 +107,9 @@ export class ServerConnections {
     this.limit.closeAll();
   }
 
+  private readonly countUnfinished: ServerInterceptor = ({ path, requestStream }, call) =>
+    countedCall(call, requestStream, this.budgetFor(path));
+
   private readonly recordUse: ServerInterceptor = ({ path }, call) => {
     const socket = this.sockets.get(call.getPeer());
     const isStore = CALLS_OF_STORES.includes(path);
@@ -100,6 +121,10 @@ export class ServerConnections {
       start: (next) => next({ onReceiveMetadata: pass, onReceiveMessage: pass }),
     });
   };
+}
+
+function newBudget(): UnfinishedMessages {
+  return new UnfinishedMessages(UNFINISHED_LIMITS, (delayMs, callback) => setTimeout(callback, delayMs).unref());
 }
 
 /** Unlike `resume`, this drops no data if the socket has no listener yet. */
