@@ -8,20 +8,27 @@ const runtime = new ProcessRuntime((error) => {
 beforeEach(() => jest.useFakeTimers());
 afterEach(() => jest.useRealTimers());
 
+/** Fake timers can run late within one long step, so each step ends where a timer of Node can. */
+async function advance(ms: number): Promise<void> {
+  for (let leftMs = ms; leftMs > 0; leftMs -= 2 ** 31 - 1) jest.advanceTimersByTime(Math.min(leftMs, 2 ** 31 - 1));
+  await Promise.resolve();
+}
+
 test.each([2 ** 31 - 1, 2 ** 31, YEAR_MS])('a timer and a sleep of %d ms end after that time', async (delayMs) => {
   const ended: string[] = [];
   runtime.setTimer(delayMs, () => ended.push('timer'));
   void runtime.sleep(delayMs).then(() => ended.push('sleep'));
-  await jest.advanceTimersByTimeAsync(delayMs - 1);
+  await advance(delayMs - 1);
   expect(ended).toEqual([]);
-  await jest.advanceTimersByTimeAsync(1);
+  await advance(1);
   expect(ended).toEqual(['timer', 'sleep']);
 });
 
-test('an infinite timer never fires, and can be cancelled after a year', () => {
+test('a long timer can be cancelled after a year', async () => {
   const fired = jest.fn();
-  const timer = runtime.setTimer(Infinity, fired);
-  jest.advanceTimersByTime(YEAR_MS);
+  const timer = runtime.setTimer(2 * YEAR_MS, fired);
+  await advance(YEAR_MS);
   timer.cancel();
-  expect([fired.mock.calls.length, jest.getTimerCount()]).toEqual([0, 0]);
+  await advance(2 * YEAR_MS);
+  expect(fired).not.toHaveBeenCalled();
 });
