@@ -6,6 +6,7 @@ import { compile } from '#sql/expressions/compile';
 import type { CompileContext, SessionContext } from '#sql/expressions/compile-context';
 import { toBoolean } from '#sql/expressions/expression';
 import { Scope } from '#sql/expressions/scope';
+import { withoutPause } from '#sql/limits/work';
 import type { ExpressionNode } from '#sql/parser/ast';
 import { parseCondition } from '#sql/parser/parse';
 import { columnsOfTable } from '#sql/planner/query-source';
@@ -27,10 +28,11 @@ export function compileChecks(table: Table, session: SessionContext): (row: Row)
     if (!parsed.has(check)) parsed.set(check, parseCondition(check));
     return { check, condition: compile(parsed.get(check)!, context) };
   });
-  return (row) => {
+  const violationOf = (row: Row): SqlError | undefined => {
     const failed = compiled.find(({ condition }) => toBoolean(condition.evaluate(row)) === false);
     return failed && violation(table, failed.check);
   };
+  return (row) => withoutPause(violationOf, row);
 }
 
 /** A check has no effects, and does not depend on the collation of the connection. */
@@ -39,7 +41,7 @@ function contextFor(table: Table, session: SessionContext): CompileContext {
   const facts = { database, user, connectionId, lastInsertId, rowCount, startedAtMs, isStrict };
   return {
     scope: new Scope([{ alias: table.name, columns: columnsOfTable(table, 0), bit: 1 }]),
-    session: { ...facts, heldValues: session.heldValues, variable: () => undefined },
+    session: { ...facts, heldValues: session.heldValues, planning: session.planning, variable: () => undefined },
     parameters: [],
     place: 'CHECK',
     planQuery: () => {

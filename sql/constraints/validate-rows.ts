@@ -29,6 +29,7 @@ export async function validateRows(
 ): Promise<void> {
   const violationOf = compileChecks({ ...table, checks }, session);
   for (const { row } of rows) {
+    if (checks.length > 0 && session.interruption?.isDue === true) await session.interruption.pause();
     const violation = violationOf(row);
     if (violation !== undefined) throw violation;
   }

@@ -1,7 +1,8 @@
 import type { Expression } from '#sql/expressions/expression';
+import { checkpoint, evaluateInSlices } from '#sql/limits/sliced-evaluation';
 import { hashKeyOf } from '#sql/values/compare';
 import { ARRAY_BYTES, keyBytes } from '#sql/values/memory-size';
-import type { SqlType } from '#sql/values/sql-type';
+import { type SqlType, isString } from '#sql/values/sql-type';
 import type { Row } from '#kit/sql/value';
 
 import { BATCH_ROWS, type Execution, type PlanLine, type PlanNode } from './plan-node';
@@ -48,7 +49,8 @@ export class HashJoin implements PlanNode {
       let found: Row[] = [];
       for (const row of batch) {
         if (interruption.isDue) await interruption.pause();
-        const key = keyOf(row);
+        const pending = evaluateInSlices(interruption, keyOf, row);
+        const key = pending instanceof Promise ? await pending : pending;
         const candidates = (key === undefined ? undefined : known.get(key)) ?? [];
         let hasPartner = false;
         for (let i = 0; i < candidates.length; i += BATCH_ROWS) {
@@ -77,7 +79,8 @@ export class HashJoin implements PlanNode {
       memory.take(batch);
       for (const row of batch) {
         if (interruption.isDue) await interruption.pause();
-        const key = keyOf(row);
+        const pending = evaluateInSlices(interruption, keyOf, row);
+        const key = pending instanceof Promise ? await pending : pending;
         if (key === undefined) continue;
         const same = known.get(key);
         if (same !== undefined) same.push(row);
@@ -99,13 +102,20 @@ export class HashJoin implements PlanNode {
 
 /** Computes the hash keys of one side's rows. A key is `undefined` if a value is NULL, because NULL equals nothing. */
 function keyFunction(pairs: readonly EqualPair[], side: 'before' | 'inner'): (row: Row) => string | undefined {
-  const parts = pairs.map((pair) => ({ evaluate: pair[side].evaluate, hash: hashKeyOf(pair.type) }));
+  const parts = pairs.map((pair) => {
+    const [{ evaluate }, hash] = [pair[side], hashKeyOf(pair.type)];
+    const hashOf = (row: Row): string | undefined => {
+      const value = evaluate(row);
+      return value === null ? undefined : hash(value);
+    };
+    return isString(pair.type) ? checkpoint(hashOf) : hashOf;
+  });
   return (row) => {
     let key = '';
-    for (const { evaluate, hash } of parts) {
-      const value = evaluate(row);
-      if (value === null) return undefined;
-      key += hash(value);
+    for (const hashOf of parts) {
+      const part = hashOf(row);
+      if (part === undefined) return undefined;
+      key += part;
     }
     return key;
   };

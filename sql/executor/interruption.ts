@@ -12,6 +12,8 @@ const SLICE_STEPS = 100_000;
  *     if (interruption.isDue) await interruption.pause();
  */
 export class Interruption {
+  /** How often the statement has paused. */
+  pauses = 0;
   private reason: Error | undefined;
   private sliceEndMs: number;
   private stepsLeft = SLICE_STEPS;
@@ -40,6 +42,7 @@ export class Interruption {
     this.throwIfAborted();
     await this.turn;
     this.throwIfAborted();
+    this.pauses++;
     this.turn = this.runtime.sleep(0);
     this.sliceEndMs = this.runtime.now() + SLICE_MS;
     this.stepsLeft = SLICE_STEPS;

@@ -1,4 +1,6 @@
 import type { HeldValues } from '#sql/limits/held-values';
+import type { PlanningBudget } from '#sql/limits/planning-budget';
+import type { Pausable } from '#sql/limits/sliced-evaluation';
 import type { AggregateNode, QueryNode, WindowNode } from '#sql/parser/ast';
 import type { SqlType } from '#sql/values/sql-type';
 import type { SqlError } from '#kit/sql/errors';
@@ -15,6 +17,9 @@ export interface SessionContext {
   readonly lastInsertId: bigint;
   readonly rowCount: bigint;
   readonly heldValues: HeldValues;
+  /** Both are missing outside of a statement. */
+  readonly planning?: PlanningBudget<Expression> | undefined;
+  readonly interruption?: Pausable;
   /** The result of `FOUND_ROWS()`. Missing: 0. */
   readonly foundRows?: bigint;
   /** When the statement began, in milliseconds since 1970. */

@@ -26,12 +26,18 @@ import { comparedWithDate } from './invalid-values';
 import { columnOf } from './membership';
 import { SYSTEM_TEXT } from './strings';
 import { existsSubquery, inSubquery, scalarSubquery } from './subquery';
+import { compileWithinBudget } from './within-budget';
 
 /**
  * Resolves the names and types of an expression.
  * @throws SqlError if a name is unknown, or if something is not allowed here
+ * @throws PlanningPaused
  */
 export function compile(node: ExpressionNode, context: CompileContext): Expression {
+  return compileWithinBudget(compileNode, node, context);
+}
+
+function compileNode(node: ExpressionNode, context: CompileContext): Expression {
   const of = (operand: ExpressionNode): Expression => compile(operand, context);
   const ofText = (operand: ExpressionNode): Expression => jsonAsText(of(operand), context.session);
   const { scope, session } = context;

@@ -43,8 +43,10 @@ export function logical(
   };
   if (right.subqueries.length > 0)
     return asyncExpression(BOOLEAN, [left, right], async (row) => {
-      const a = toBoolean(await evaluateWithQueries(left, row));
-      return a === decisive ? booleanOf(a) : combine(a, toBoolean(await evaluateWithQueries(right, row)));
+      const a = toBoolean(await evaluateWithQueries(left, row, session.interruption));
+      return a === decisive
+        ? booleanOf(a)
+        : combine(a, toBoolean(await evaluateWithQueries(right, row, session.interruption)));
     });
   return deriveExpression(BOOLEAN, [left, right], (row) => {
     const a = toBoolean(left.evaluate(row));

@@ -1,7 +1,7 @@
 import type { HeldValues } from '#sql/limits/held-values';
-import { checkpoint } from '#sql/limits/sliced-evaluation';
+import { type Pausable, checkpoint, evaluateInSlices } from '#sql/limits/sliced-evaluation';
 import { checkValueSize, isStringOverflow, valueTooLarge } from '#sql/limits/value-size';
-import { spend, stepsToRead } from '#sql/limits/work';
+import { noteRead, spend, stepsToRead, withoutPause } from '#sql/limits/work';
 import type { BinaryOperator } from '#sql/parser/ast';
 import { Decimal } from '#kit/sql/decimal';
 import { convert, needsConversion, toDouble } from '#sql/values/convert';
@@ -90,13 +90,16 @@ export function deriveExpression(
   };
   if (!isConstant) return found;
   try {
+    for (const operand of operands) if (isString(operand.type)) noteRead(valueIfConstant(operand) ?? null);
     return constant(evaluate([]), type);
   } catch (error) {
-    // Each enclosing operation would try again, and each try takes seconds.
     if (isStringOverflow(error)) throw valueTooLarge();
-    // Constant folding failed. Keep the expression, so that the error surfaces only if a row is evaluated. A store has
-    // no session, so it might not fail.
-    return { ...found, needsSession: true };
+    // Constant folding failed. The error surfaces only if a row is evaluated. It is kept, or each enclosing operation
+    // would do the work again. A store has no session, so it might not fail.
+    const fail = (): never => {
+      throw error;
+    };
+    return { ...found, evaluate: fail, needsSession: true };
   }
 }
 
@@ -111,6 +114,7 @@ export function counted(expression: Expression, held: HeldValues, consumed: read
   if (isParameter === true || (!isString(type) && consumed.length === 0)) return expression;
   const hold = (value: Value): Value => {
     checkValueSize(value, type);
+    if (!isConstant) noteRead(value);
     for (const operand of consumed) held.release(operand);
     held.hold(holder, value);
     return value;
@@ -214,8 +218,14 @@ export function toBoolean(value: Value): boolean | null {
   return value instanceof Decimal ? value.unscaled !== 0n : toDouble(value) !== 0;
 }
 
-/** Runs the subqueries of an expression, and then evaluates it. */
-export async function evaluateWithQueries({ subqueries, evaluate }: Expression, row: Row): Promise<Value> {
+/** Runs the subqueries of an expression, and then evaluates it. @param thread lets a slow evaluation pause */
+export async function evaluateWithQueries(
+  { subqueries, evaluate }: Expression,
+  row: Row,
+  thread?: Pausable,
+): Promise<Value> {
   for (const subquery of subqueries) await subquery.run(row);
-  return evaluate(row);
+  if (thread === undefined) return withoutPause(evaluate, row);
+  if (thread.isDue) await thread.pause();
+  return evaluateInSlices(thread, evaluate, row);
 }

@@ -45,8 +45,9 @@ export function caseWhen(branches: readonly Branch[], otherwise: Expression, ses
   if (hasLaterSubqueries(operands))
     return asyncExpression(type, operands, async (row) => {
       for (const { when, then } of converted)
-        if (toBoolean(await evaluateWithQueries(when, row)) === true) return evaluateWithQueries(then, row);
-      return evaluateWithQueries(last, row);
+        if (toBoolean(await evaluateWithQueries(when, row, session.interruption)) === true)
+          return evaluateWithQueries(then, row, session.interruption);
+      return evaluateWithQueries(last, row, session.interruption);
     });
   return deriveExpression(type, operands, (row) => {
     const found = converted.find(({ when }) => toBoolean(when.evaluate(row)) === true);
@@ -55,14 +56,14 @@ export function caseWhen(branches: readonly Branch[], otherwise: Expression, ses
 }
 
 /** `COALESCE`: the first value that is not NULL. */
-export function coalesce(values: readonly Expression[]): Expression {
+export function coalesce(values: readonly Expression[], session: SessionContext): Expression {
   const type = typeOfChoice(values.map((value) => value.type));
   checkRepertoire(type, values, 'coalesce');
   const converted = values.map((value) => convertedTo(type, value));
   if (hasLaterSubqueries(converted))
     return asyncExpression(type, converted, async (row) => {
       for (const each of converted) {
-        const value = await evaluateWithQueries(each, row);
+        const value = await evaluateWithQueries(each, row, session.interruption);
         if (value !== null) return value;
       }
       return null;

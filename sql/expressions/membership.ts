@@ -1,9 +1,9 @@
 /** `IN`, for values and for rows. Constants and the results of subqueries are looked up in hash sets. */
 import type { Row } from '#kit/sql/value';
 import { passCheckpoint } from '#sql/limits/sliced-evaluation';
-import { spend } from '#sql/limits/work';
+import { STEPS_PER_READ, spend } from '#sql/limits/work';
 import { hashKeyOf } from '#sql/values/compare';
-import { ARRAY_BYTES, keyBytes, rowBytes } from '#sql/values/memory-size';
+import { ARRAY_BYTES, keyBytes, largeValueBytes, rowBytes } from '#sql/values/memory-size';
 import type { SqlType } from '#sql/values/sql-type';
 
 import { refineConstant, castForComparison, comparisonTypes, keyOfType, fromBoolean } from './comparisons';
@@ -106,6 +106,7 @@ export function isIn(
       return castForComparison(type, items[i * width + at]!, session);
     });
     const values = item.map(valueIfConstant);
+    for (const value of values) spend(STEPS_PER_READ * largeValueBytes(value ?? null));
     if (values.includes(undefined)) groups.get(key)!.others.push(item);
     else groups.get(key)!.constants.add(values as Row);
   }

@@ -18,7 +18,7 @@ export interface MemoryLimits {
   readonly longData: number;
   /** User variables and savepoints. */
   readonly sessionState: number;
-  /** The rows that the running statements keep for sorts, groups and joins, and their large values. */
+  /** The running statements: their texts, trees and plans, their large values, and the rows that they keep. */
   readonly rows: number;
 }
 
@@ -57,7 +57,11 @@ export class ServerMemory {
     );
     this.longData = pool(limits.longData, 'long parameters', 'Send fewer at the same time');
     this.sessionState = pool(limits.sessionState, 'user variables and savepoints', 'Set variables to NULL');
-    this.rows = pool(limits.rows, 'rows', 'Use fewer large values, sorts, groups and joins at the same time');
+    this.rows = pool(
+      limits.rows,
+      'statements and rows',
+      'Use fewer large statements, values, sorts, groups and joins at the same time',
+    );
   }
 }
 

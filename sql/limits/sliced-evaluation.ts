@@ -4,23 +4,21 @@
  * its recorded result. An operation must be a checkpoint if it can be slow, as one on strings can, or if repeating it
  * would change something, as with `RAND()` and `:=`.
  */
-import { sqlError } from '#kit/sql/errors';
 import type { Row } from '#kit/sql/value';
 
-import { type WorkMeter, currentMeter, metered } from './work';
+import { STEPS_MAX, type WorkMeter, currentMeter, metered, tooManySteps } from './work';
 
 type Evaluate<Result> = (row: Row) => Result;
 
 /** Starting again repeats a little work, so a slice within a row is longer than one between rows. */
 const SLICE_MS = 20;
-/** The limit for the work between two checkpoints. It is above the limits of a value and of a pattern together. */
-const STEPS_MAX = 200_000_000;
 
 /** Unwinds an evaluation. It never leaves this module. */
 const PAUSE = new Error('the evaluation pauses');
 
 /** The part of an `Interruption` that is needed here. */
 export interface Pausable {
+  readonly isDue: boolean;
   now(): number;
   pause(): Promise<void>;
 }
@@ -42,8 +40,7 @@ class SlicedEvaluation implements WorkMeter {
 
   spend(steps: number): void {
     this.steps += steps;
-    if (this.steps > STEPS_MAX)
-      throw sqlError('ER_REGEXP_TIME_OUT', 'A function needs too many steps for its arguments: use smaller values');
+    if (this.steps > STEPS_MAX) throw tooManySteps();
   }
 
   pass<Result>(key: object, evaluate: Evaluate<Result>, row: Row): Result {

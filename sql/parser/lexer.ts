@@ -113,6 +113,10 @@ export class Lexer {
     return this.at;
   }
 
+  get tokenCount(): number {
+    return this.found.length;
+  }
+
   /**
    * @throws SqlError ER_PARSE_ERROR for an unexpected character or an unclosed quote, ER_INVALID_CHARACTER_STRING for a
    *   name that is no text

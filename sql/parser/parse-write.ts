@@ -5,7 +5,7 @@ import { acceptIgnored } from './ignored';
 import { parseLiteral } from './parse-literal';
 import { parseClause, parseLimit, parseSources } from './parse-query';
 
-const ROWS_PER_STEP = 256;
+const TOKENS_PER_STEP = 8_192;
 
 /** Parses `INSERT` and `REPLACE`. It works in steps, because a statement of a dump can have millions of values. */
 export function* parseInsert(parser: ExpressionParser): Generator<void, InsertNode> {
@@ -35,7 +35,13 @@ export function* parseInsert(parser: ExpressionParser): Generator<void, InsertNo
   if (!tokens.acceptOneOf('VALUES', 'VALUE'))
     return { ...named, query: parser.query(true), onDuplicate: parseOnDuplicate(parser, isReplace) };
   const rows = [parseRow(parser)];
-  while (tokens.accept(',')) if (rows.push(parseRow(parser)) % ROWS_PER_STEP === 0) yield;
+  while (tokens.accept(',')) {
+    if (tokens.tokensOfStep >= TOKENS_PER_STEP) {
+      yield;
+      tokens.startStep();
+    }
+    rows.push(parseRow(parser));
+  }
   if (tokens.isNext('AS')) throw tokens.unsupported('an alias for new rows: use VALUES(column)');
   return { ...named, rows, onDuplicate: parseOnDuplicate(parser, isReplace) };
 }

@@ -21,10 +21,14 @@ const RESERVED = new Set(
 /** The most levels of parentheses. More could overflow the stack. */
 const PARENTHESES_MAX = 200;
 
+/** The most tokens that the parser takes without a pause. It pauses only between the rows of `VALUES`. */
+const STEP_TOKENS_MAX = 1_500_000;
+
 /** The tokens of a statement, and the position of the parser in them. */
 export class TokenStream {
   private readonly tokens: readonly Token[];
   private position = 0;
+  private stepStart = 0;
   private openParentheses = 0;
   private assignedVariables: ReadonlySet<string> | undefined;
   parameters = 0;
@@ -43,6 +47,21 @@ export class TokenStream {
   /** The number of tokens that were taken. */
   get mark(): number {
     return this.position;
+  }
+
+  /** The number of tokens that were taken since `startStep`. */
+  get tokensOfStep(): number {
+    return this.position - this.stepStart;
+  }
+
+  startStep(): void {
+    this.stepStart = this.position;
+  }
+
+  private advance(count: number): void {
+    this.position += count;
+    if (this.tokensOfStep > STEP_TOKENS_MAX)
+      throw unsupported(`more than ${STEP_TOKENS_MAX} tokens, except in many rows of VALUES: split the statement`);
   }
 
   /** The SQL of the tokens that were taken since `mark`. It has no comments, so it can be stored and parsed again. */
@@ -94,7 +113,7 @@ export class TokenStream {
 
   take(): Token {
     const token = this.next;
-    if (token.kind !== 'end') this.position++;
+    if (token.kind !== 'end') this.advance(1);
     return token;
   }
 
@@ -115,7 +134,7 @@ export class TokenStream {
   /** Takes the keywords and symbols if they come next. */
   accept(...words: readonly string[]): boolean {
     const found = this.isNext(...words);
-    if (found) this.position += words.length;
+    if (found) this.advance(words.length);
     return found;
   }
 
@@ -124,7 +143,7 @@ export class TokenStream {
     const { kind, text, word } = this.next;
     const found = kind === 'symbol' ? text : word;
     if (!words.includes(found)) return undefined;
-    this.position++;
+    this.advance(1);
     return found;
   }
 

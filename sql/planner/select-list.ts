@@ -29,7 +29,8 @@ export function outputsOf(
   if (output.kind === 'all') {
     const columns = columnsOfStar(built, output);
     planner.names?.star(output, columns);
-    const { heldValues } = context.session;
+    const { heldValues, planning } = context.session;
+    planning?.countExpressions(columns.length);
     return columns.map((found) => ({
       column: resultColumn(found),
       expression: counted(built.scope.read(found), heldValues),

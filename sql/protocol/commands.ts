@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { sqlError, syntaxError, unsupported } from '#kit/sql/errors';
 import { likePattern } from '#sql/expressions/like-pattern';
 import { quotedName } from '#sql/introspection/quote';
+import { MemoryAccount } from '#sql/limits/memory-pool';
 import type { ServerMemory } from '#sql/limits/server-memory';
 import type { ParsedStatement } from '#sql/parser/definition-nodes';
 import { Lexer, type TextSettings } from '#sql/parser/lexer';
@@ -24,10 +25,17 @@ import { decodeName, recode } from './wire-text';
 /** Parses a statement, perhaps with a cache. */
 export type Parse = (sql: string, settings: TextSettings) => ParsedStatement;
 
+/** The memory of a long command: per byte, for its text, and per token, for the token and its part of the tree. */
+const TEXT_BYTES = 2;
+const TOKEN_BYTES = 160;
+
 /** Answers the commands of a client that has logged in. */
 export class CommandHandler {
   private readonly responses: Responses;
   private readonly prepared: PreparedStatements;
+  /** The text or the parameters of the running command, and the tree of its statement. Short ones do not count. */
+  private readonly textMemory: MemoryAccount;
+  private readonly treeMemory: MemoryAccount;
   /** Whether a query can have several statements. Only a client that asks gets this: it makes SQL injection worse. */
   private allowsSeveral: boolean;
 
@@ -39,6 +47,8 @@ export class CommandHandler {
     memory: ServerMemory,
   ) {
     this.prepared = new PreparedStatements(memory);
+    this.textMemory = new MemoryAccount(memory.rows);
+    this.treeMemory = new MemoryAccount(memory.rows);
     this.responses = new Responses(packets, session, capabilities);
     this.allowsSeveral = (capabilities & CAPABILITY.multipleStatements) !== 0;
   }
@@ -55,7 +65,16 @@ export class CommandHandler {
 
   /** @throws SqlError, MalformedPacket */
   async answer(payload: Buffer): Promise<void> {
-    const { session, responses } = this;
+    try {
+      await this.runCommand(payload);
+    } finally {
+      this.textMemory.clear();
+      this.treeMemory.clear();
+    }
+  }
+
+  private runCommand(payload: Buffer): Promise<void> | void {
+    const { responses } = this;
     const reader = new PayloadReader(payload);
     const command = reader.integer(1);
     switch (command) {
@@ -63,12 +82,8 @@ export class CommandHandler {
         return this.query(reader.rest());
       case COMMAND.prepare:
         return this.prepare(reader.rest());
-      case COMMAND.execute: {
-        const prepared = this.statement(reader);
-        const values = prepared.parameters.read(payload, this.settings);
-        const { sql, statement } = this.prepared.cached(prepared) ?? (await this.parseAgain(prepared));
-        return responses.result(await session.execute(statement, values, sql, prepared.database), binaryRow);
-      }
+      case COMMAND.execute:
+        return this.execute(this.statement(reader), payload);
       // The next two commands have no response, not even for an unknown statement.
       case COMMAND.sendLongData:
         return this.prepared.find(reader.integer(4))?.parameters.addPiece(reader.integer(2), reader.rest());
@@ -88,14 +103,29 @@ export class CommandHandler {
       case COMMAND.setOption:
         return this.setOption(reader.integer(2));
       case COMMAND.resetConnection:
-        await session.reset();
-        this.prepared.clear();
-        return responses.done();
+        return this.reset();
       case COMMAND.ping:
         return responses.done();
       default:
         throw sqlError('ER_UNKNOWN_COM_ERROR', `Unknown command (${command})`);
     }
+  }
+
+  private async execute(prepared: PreparedStatement, payload: Buffer): Promise<void> {
+    const bytes = payload.length + prepared.parameters.longBytes;
+    const values = prepared.parameters.read(payload, this.settings);
+    if (bytes > STEP_LENGTH) this.textMemory.take(TEXT_BYTES * bytes);
+    const cached = this.prepared.cached(prepared);
+    const { sql, statement } = cached ?? (await this.parseAgain(prepared));
+    // The cache can evict the tree while it is in use.
+    if (cached !== undefined && sql.length > STEP_LENGTH) this.treeMemory.take(statement.bytes);
+    await this.responses.result(await this.session.execute(statement, values, sql, prepared.database), binaryRow);
+  }
+
+  private async reset(): Promise<void> {
+    await this.session.reset();
+    this.prepared.clear();
+    this.responses.done();
   }
 
   private get settings(): TextSettings {
@@ -111,7 +141,7 @@ export class CommandHandler {
   private async query(bytes: Buffer): Promise<void> {
     const { session } = this;
     let characterSet = session.characterSets.client;
-    let rest = await decode(withoutLastSemicolons(bytes), characterSet);
+    let rest = await this.decode(withoutLastSemicolons(bytes), characterSet);
     const hasSeveral = this.allowsSeveral && rest.includes(';');
     for (;;) {
       const { statement, sql } = await this.parseFirst(rest, hasSeveral, this.settings);
@@ -135,8 +165,11 @@ export class CommandHandler {
       // In V8, a part of a string keeps all of it in memory. So even the last of several statements is not cached.
       if (text.length <= STEP_LENGTH && !hasSeveral) return { statement: this.parseShort(text, settings), sql: text };
       const lexer = new Lexer(text, settings, hasSeveral);
-      await withPauses(lexer.steps());
-      const statement = await withPauses(parseInSteps(new TokenStream(lexer)));
+      await this.withPauses(lexer.steps(), () => {
+        this.treeMemory.clear();
+        this.treeMemory.take(TOKEN_BYTES * lexer.tokenCount);
+      });
+      const statement = await this.withPauses(parseInSteps(new TokenStream(lexer)));
       return { statement, sql: text.slice(0, lexer.length) };
     } catch (error) {
       const found = errorForClient(error);
@@ -146,7 +179,7 @@ export class CommandHandler {
   }
 
   private async parsePrepared(text: Buffer, settings: TextSettings): Promise<ParsedText> {
-    return this.parseFirst(await decode(text, settings.characterSet), false, settings);
+    return this.parseFirst(await this.decode(text, settings.characterSet), false, settings);
   }
 
   private async prepare(text: Buffer): Promise<void> {
@@ -184,18 +217,24 @@ export class CommandHandler {
     this.allowsSeveral = option === 0;
     this.responses.end();
   }
-}
 
-/** Lets the other connections work between the steps. */
-async function withPauses<Result>(steps: Steps<Result>): Promise<Result> {
-  let step = steps.next();
-  for (; !step.done; step = steps.next()) await setImmediate();
-  return step.value;
-}
+  /** Lets the other connections work between the steps. One of them can end the work with `KILL`. */
+  private async withPauses<Result>(steps: Steps<Result>, afterStep?: () => void): Promise<Result> {
+    const interruption = this.session.startParsing();
+    let step = steps.next();
+    for (; !step.done; step = steps.next()) {
+      afterStep?.();
+      await setImmediate();
+      interruption.throwIfAborted();
+    }
+    return step.value;
+  }
 
-function decode(bytes: Buffer, characterSet: string): string | Promise<string> {
-  if (bytes.length <= STEP_LENGTH) return decodeStatement(bytes, characterSet);
-  return withPauses(decodeInSteps(bytes, characterSet));
+  private decode(bytes: Buffer, characterSet: string): string | Promise<string> {
+    if (bytes.length <= STEP_LENGTH) return decodeStatement(bytes, characterSet);
+    this.textMemory.take(TEXT_BYTES * bytes.length);
+    return this.withPauses(decodeInSteps(bytes, characterSet));
+  }
 }
 
 const SEMICOLON = 0x3b;

@@ -34,7 +34,8 @@ export class Parameters {
   private types: Uint8Array | undefined;
   /** The pieces of the long values that the client has sent in advance, by parameter index. */
   private readonly long = new Map<number, Uint8Array[]>();
-  private longBytes = 0;
+  /** The length of the long values together. */
+  longBytes = 0;
   /** What the pieces have taken from `memory`. */
   private takenBytes = 0;
   /** The command that sends a piece has no response, so its error waits for the execution. */

@@ -3,9 +3,11 @@ import type { Value } from '#kit/sql/value';
 import { DEFAULT_DATABASE, collationOfDatabase, isSameName } from '#sql/catalogue/schema';
 import { Interruption } from '#sql/executor/interruption';
 import type { SessionEffects, SessionContext } from '#sql/expressions/compile-context';
+import type { Expression } from '#sql/expressions/expression';
 import type { ServerInfo } from '#sql/introspection/server-info';
 import { HeldValues } from '#sql/limits/held-values';
 import { MemoryAccount } from '#sql/limits/memory-pool';
+import { PlanningBudget, PlanningPaused } from '#sql/limits/planning-budget';
 import { PlanCache } from '#sql/planner/plan-cache';
 import { DEFAULT_COLLATION, collationNamed, collationOf } from '#sql/values/collations';
 import type { SqlType } from '#sql/values/sql-type';
@@ -36,6 +38,7 @@ export class SessionState implements SessionContext, SessionSettings {
   rejectsInvalid: SessionContext['rejectsInvalid'];
   /** Ends the running statement. */
   interruption: Interruption;
+  planning = new PlanningBudget<Expression>();
   readonly warnings = new Warnings();
   readonly plans: PlanCache;
   /** The rows that the running statement keeps. */
@@ -48,6 +51,7 @@ export class SessionState implements SessionContext, SessionSettings {
   readonly namedLocks: NamedLocks;
   /** The user variables and the savepoints. */
   private readonly stateMemory: MemoryAccount;
+  private readonly planMemory: MemoryAccount;
   private insertIdAtStart = 0n;
   private readonly lockCalls = new StatementEffects();
 
@@ -69,6 +73,7 @@ export class SessionState implements SessionContext, SessionSettings {
     this.interruption = new Interruption(shared.node.runtime);
     this.plans = new PlanCache(shared.plans);
     this.rowMemory = new MemoryAccount(shared.memory.rows);
+    this.planMemory = new MemoryAccount(shared.memory.rows);
     this.heldValues = new HeldValues(this.rowMemory);
     this.stateMemory = new MemoryAccount(shared.memory.sessionState);
     this.userVariables = new UserVariables(this.stateMemory);
@@ -159,6 +164,7 @@ export class SessionState implements SessionContext, SessionSettings {
   warn(warning: Pick<SqlError, 'code' | 'message'>, level: 'Warning' | 'Note' = 'Warning'): void {
     // A constant that warns when it is folded must warn in each execution.
     this.plans.markUncacheable();
+    this.planning.noteWarning(warning);
     if (level === 'Warning' || this.variables.isOn('sql_notes')) this.warnings.add(warning, level);
   }
 
@@ -172,13 +178,16 @@ export class SessionState implements SessionContext, SessionSettings {
     this.userVariables.startStatement();
     this.warnings.startStatement();
     this.lockCalls.startStatement();
-    return (this.interruption = new Interruption(this.shared.node.runtime));
+    this.interruption = new Interruption(this.shared.node.runtime);
+    this.planning = new PlanningBudget(this.interruption, this.planMemory);
+    return this.interruption;
   }
 
   /** Undoes the effects of earlier attempts of the statement. So a warning counts only once after a conflict. */
   startAttempt(): void {
     this.interruption.throwIfAborted();
     this.freeRows();
+    this.planning.startAttempt();
     this.warnings.clearOwn();
     this.lockCalls.startAttempt();
     this.userVariables.startAttempt();
@@ -186,16 +195,37 @@ export class SessionState implements SessionContext, SessionSettings {
     this.assignedInsertId = undefined;
   }
 
+  /** Calls `attempt` again after each pause of its planning. It must have no effect if it fails. */
+  async withPlanningPauses<Result>(attempt: () => Result | Promise<Result>): Promise<Result> {
+    const { planning, interruption } = this;
+    planning.allowPauses();
+    try {
+      for (;;) {
+        try {
+          return await attempt();
+        } catch (error) {
+          if (!(error instanceof PlanningPaused)) throw error;
+        }
+        await interruption.sleep(0);
+        this.startAttempt();
+      }
+    } finally {
+      planning.forbidPauses();
+    }
+  }
+
   /** Gives the rows and values of the statement back to the server. */
   freeRows(): void {
     this.heldValues.clear();
     this.rowMemory.clear();
+    this.planMemory.clear();
   }
 
   /** Gives the memory of a closed session back to the server. */
   freeMemory(): void {
     this.plans.clear();
     this.rowMemory.close();
+    this.planMemory.close();
     this.stateMemory.close();
   }
 

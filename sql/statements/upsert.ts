@@ -4,6 +4,7 @@ import type { Table } from '#kit/sql/table';
 import type { Row, Value } from '#kit/sql/value';
 import { valueTypeOf } from '#sql/catalogue/column-type';
 import { isSameName } from '#sql/catalogue/schema';
+import type { Interruption } from '#sql/executor/interruption';
 import { compile } from '#sql/expressions/compile';
 import { type Expression, evaluateWithQueries } from '#sql/expressions/expression';
 import { Scope, type SourceColumn } from '#sql/expressions/scope';
@@ -22,16 +23,18 @@ export class Upsert {
   /** The columns of the query's tables that the assignments read. The query must supply them. */
   readonly sourceColumns: readonly SourceColumn[];
   private readonly assignments: readonly { readonly id: number; readonly value: Expression | undefined }[];
+  private readonly interruption: Interruption;
   private inserted: Row = [];
 
   /** @param from the tables of the query, if the assignments can see them */
   constructor(
-    { planner }: StatementContext,
+    { planner, execution }: StatementContext,
     node: InsertNode,
     private readonly table: Table,
     private readonly values: RowValues,
     from: PlannedQuery['from'],
   ) {
+    this.interruption = execution.interruption;
     const sources = from?.sources ?? [];
     // As in MariaDB, the target's columns hide those of a query with window functions, unless a name has its table.
     const isHidden = (name: string): boolean =>
@@ -85,7 +88,7 @@ export class Upsert {
     for (const { id, value } of assignments)
       row[id] = values.stored(
         id,
-        value && { value: await evaluateWithQueries(value, row), type: value.type },
+        value && { value: await evaluateWithQueries(value, row, this.interruption), type: value.type },
         rowNumber,
       );
     row.length = table.columns.length;

@@ -3,7 +3,9 @@
  * module maps a value to a key, and two values compare as the code points of their keys do. No key of a document is the
  * start of another one, so the key of an array can consist of the keys of its items.
  */
-import { type Json, parseJson, sortedMembers, unquoted } from './json-text';
+import { spend } from '#sql/limits/work';
+
+import { type Json, NUMBER_STEPS, parseJson, sortedMembers, unquoted } from './json-text';
 
 /** The first character of a key. */
 const RANK = {
@@ -62,6 +64,7 @@ function objectKey(names: readonly string[], items: readonly Json[]): string {
 
 /** The position of the point decides first, and then the significant digits. A negative number has both inverted. */
 function numberKey(text: string): string {
+  spend(NUMBER_STEPS);
   const [, sign, whole = '', fraction = '', exponent = '0'] = /^(-?)(\d+)(?:\.(\d*))?(?:[eE](.+))?$/.exec(text)!;
   const significant = /[1-9](?:\d*[1-9])?/.exec(whole + fraction);
   if (significant === null) return RANK.zero;

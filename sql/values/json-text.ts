@@ -2,6 +2,7 @@
 import { bytesOf } from '#kit/bytes';
 import { unsupported } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
+import { STEPS_MAX, spend, tooManySteps } from '#sql/limits/work';
 
 import { compareText } from './compare-text';
 import { toText } from './convert';
@@ -23,6 +24,12 @@ export const JSON_TYPE: SqlType = { kind: 'text', coercibility: Coercibility.SYS
 /** MariaDB's limit for nested arrays and objects. */
 const DEPTH_MAX = 31;
 
+/** The steps for each value of a document. They include what a function then does with it, such as printing it. */
+const SCALAR_STEPS = 24;
+const CONTAINER_STEPS = 64;
+/** The steps for taking a number apart. */
+export const NUMBER_STEPS = 100;
+
 const SPACE = /[ \t\r\n]*/y;
 const WORD = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null/y;
 const PLAIN_CHARACTERS = /[ !#-[\]-\uffff]*/y;
@@ -31,19 +38,24 @@ const ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/y;
 class JsonParser {
   hasDuplicateKeys = false;
   private at = 0;
+  private steps = 0;
 
   constructor(private readonly text: string) {}
 
   document(): Json | undefined {
     const found = this.value(0);
-    this.skip(SPACE);
+    this.skipSpace();
+    spend(this.steps);
     return this.at === this.text.length ? found : undefined;
   }
 
   private value(depth: number): Json | undefined {
+    // The limit also holds without a meter, because it bounds the memory of the result.
+    if (this.steps > STEPS_MAX) throw tooManySteps();
     const isObject = this.accept('{');
     if (!isObject && !this.accept('[')) return this.scalar();
     if (depth === DEPTH_MAX) return undefined;
+    this.steps += CONTAINER_STEPS;
     const [items, keys, end]: [Json[], string[], string] = [[], [], isObject ? '}' : ']'];
     while (!this.accept(end)) {
       if (items.length > 0 && !this.accept(',')) return undefined;
@@ -61,19 +73,24 @@ class JsonParser {
   }
 
   private scalar(): string | undefined {
-    this.skip(SPACE);
+    this.steps += SCALAR_STEPS;
+    this.skipSpace();
     const start = this.at;
     if (!this.accept('"')) return this.skip(WORD) ? this.text.slice(start, this.at) : undefined;
     do this.skip(PLAIN_CHARACTERS);
-    while (this.skip(ESCAPE));
+    while (this.text[this.at] === '\\' && this.skip(ESCAPE));
     return this.text[this.at++] === '"' ? this.text.slice(start, this.at) : undefined;
   }
 
   private accept(symbol: string): boolean {
-    this.skip(SPACE);
+    this.skipSpace();
     const isNext = this.text[this.at] === symbol;
     if (isNext) this.at++;
     return isNext;
+  }
+
+  private skipSpace(): void {
+    if (this.text.charCodeAt(this.at) <= 0x20) this.skip(SPACE);
   }
 
   private skip(pattern: RegExp): boolean {
@@ -133,6 +150,7 @@ function withoutExponent(number: string): string {
 /** MySQL reads a number with a point or an exponent as a double. Here it stays as it is if it would lose digits. */
 export function asDouble(number: string): string {
   if (!/[.e]/i.test(number) || !Number.isFinite(Number(number))) return number;
+  spend(NUMBER_STEPS);
   const shortest = formatDouble(Number(number));
   if (significantDigits(shortest) !== significantDigits(number)) return number;
   return /[.e]/.test(shortest) ? shortest : `${shortest}.0`;
@@ -151,6 +169,7 @@ interface Member {
 
 /** The members of an object in MySQL's order: names with fewer bytes come first. Of duplicates, the last one stays. */
 export function sortedMembers(keys: readonly string[], items: readonly Json[]): readonly Member[] {
+  spend(CONTAINER_STEPS * keys.length);
   const byName = new Map<string, Member & { readonly bytes: number }>();
   for (const [i, key] of keys.entries()) {
     const name = unquoted(key);

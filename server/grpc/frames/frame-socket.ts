@@ -85,10 +85,12 @@ export class FrameSocket {
       greeted(payload);
     };
     // `close` follows each error, and the owner handles that.
-    socket.on('error', () => undefined).on('close', () => {
-      this.budget?.finish(this.source);
-      clearInterval(this.pausedAcks);
-    });
+    socket
+      .on('error', () => undefined)
+      .on('close', () => {
+        this.budget?.finish(this.source);
+        clearInterval(this.pausedAcks);
+      });
     socket.on('data', (chunk: Buffer) => {
       watch?.heard();
       try {

@@ -56,7 +56,12 @@ export class ServerConnections {
   /** Adds to the options of the server. A call that one of their interceptors rejects does not count as a use. */
   options(others: ServerOptions): ServerOptions {
     const interceptors = [this.countUnfinished, ...(others.interceptors ?? []), this.recordUse];
-    return { ...others, 'grpc.max_connection_idle_ms': IDLE_MS, 'grpc.max_concurrent_streams': CALLS_MAX, interceptors };
+    return {
+      ...others,
+      'grpc.max_connection_idle_ms': IDLE_MS,
+      'grpc.max_concurrent_streams': CALLS_MAX,
+      interceptors,
+    };
   }
 
   /** The budget for the messages of a method, on gRPC and in frames. */

@@ -66,7 +66,12 @@ test.each([
   ['half of a request', 'RawPut', message(PUT).subarray(0, MIB / 2), MIB / 2],
   ['a request without the end of its call', 'RawPut', message(PUT), MIB],
   ['a compressed request without the end of its call', 'RawPut', message(gzipSync(PUT), true), MIB],
-  ['half of a message of a stream', 'Commands', Buffer.concat([message(Buffer.of()), message(PUT).subarray(0, 99)]), 99],
+  [
+    'half of a message of a stream',
+    'Commands',
+    Buffer.concat([message(Buffer.of()), message(PUT).subarray(0, 99)]),
+    99,
+  ],
 ])('%s counts, and gets RESOURCE_EXHAUSTED at its deadline', async (_, method, data, bytes) => {
   const stream = call(method, { 'grpc-encoding': 'gzip' });
   const [status, closed] = [statusOf(stream), new Promise((resolve) => stream.on('close', resolve))];

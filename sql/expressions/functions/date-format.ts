@@ -1,3 +1,4 @@
+import { spend } from '#sql/limits/work';
 import { type DateTime, dayNumber } from '#sql/values/dates';
 
 const MONTHS = 'January February March April May June July August September October November December'.split(' ');
@@ -76,7 +77,11 @@ export function canFormat({ year, month }: DateTime, pattern: string): boolean {
   return month > 0 || !(year === 0 ? /%[abjMUuVvWwXx]/ : /%[bM]/).test(pattern.replaceAll('%%', ''));
 }
 
+/** The steps for each character of a pattern. */
+const PATTERN_STEPS = 24;
+
 /** Implements `DATE_FORMAT`, with patterns such as `%Y-%m-%d`. An unknown character after `%` is printed as it is. */
 export function formatWithPattern(date: DateTime, pattern: string): string {
+  spend(PATTERN_STEPS * pattern.length);
   return pattern.replace(/%([^])/g, (_, letter: string) => PARTS[letter]?.(date) ?? letter);
 }

@@ -69,7 +69,7 @@ function waiting(
       const effects = effectsOf(session, name);
       return asyncExpression(name === 'IS_USED_LOCK' ? CONNECTION_ID : INT, operands, async (row) => {
         const values: Value[] = [];
-        for (const operand of operands) values.push(await evaluateWithQueries(operand, row));
+        for (const operand of operands) values.push(await evaluateWithQueries(operand, row, session.interruption));
         return compute(effects, values);
       });
     },

@@ -3,7 +3,7 @@ import { SCALE_MAX } from '#kit/sql/decimal';
 import { sqlError } from '#kit/sql/errors';
 import type { Value } from '#kit/sql/value';
 import { VALUE_BYTES_MAX } from '#sql/limits/value-size';
-import { spend } from '#sql/limits/work';
+import { STEPS_PER_READ, spend } from '#sql/limits/work';
 import { DOUBLE, decimalType, isExact, isTemporal } from '#sql/values/sql-type';
 
 import { toIntegerArgument } from '../arithmetic';
@@ -181,6 +181,7 @@ function findInSet({ collation }: StringForm): (text: string, list: string) => b
     for (let [start, position] = [0, 1n]; start <= list.length && list !== ''; position++) {
       const comma = list.indexOf(',', start);
       const end = comma < 0 ? list.length : comma;
+      spend(STEPS_PER_READ * (2 + end - start));
       if (collation.weights(list.slice(start, end)) === wanted) return position;
       start = end + 1;
     }

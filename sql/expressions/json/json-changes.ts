@@ -18,7 +18,10 @@ import {
 import { deriveExpression } from '../expression';
 import { type SqlFunction, wrongCount } from '../functions/define-function';
 import { canWarn, warn } from '../warnings';
-import { type Leg, parsePath } from './json-path';
+import { type Leg, indexOfKey, parsePath } from './json-path';
+
+/** The steps for adding a name to an index. */
+const INDEX_STEPS = 24;
 
 interface Change {
   /** Whether a value that exists is replaced, and whether a missing one is added. */
@@ -28,29 +31,65 @@ interface Change {
   readonly value?: Json;
 }
 
-function changed(json: Json, [leg, ...rest]: readonly Leg[], change: Change): Json {
-  const { replaces, adds, value } = change;
-  if (leg === undefined) return replaces && value !== undefined ? value : json;
-  const added = adds && rest.length === 0 ? value : undefined;
-  const isRemoved = value === undefined && rest.length === 0;
-  const { items, keys } = typeof json === 'string' ? { items: undefined, keys: undefined } : json;
-  spend(items?.length ?? 1);
-  const changedAt = (at: number): Json =>
-    isRemoved
-      ? { items: items!.toSpliced(at, 1), ...(keys && { keys: keys.toSpliced(at, 1) }) }
-      : { items: items!.with(at, changed(items![at]!, rest, change)), ...(keys && { keys }) };
-  if (typeof leg === 'string') {
-    if (keys === undefined) return json;
-    const at = keys.findIndex((key) => unquoted(key) === leg);
-    if (at >= 0) return changedAt(at);
-    return added === undefined ? json : { items: [...items, added], keys: [...keys, JSON.stringify(leg)] };
+/** An array or an object that only one call refers to, because that call has parsed it. */
+interface OwnContainer {
+  readonly items: Json[];
+  readonly keys?: string[];
+}
+
+/** Changes a document in place, so that the work for each further path does not depend on the document's size. */
+class Editor {
+  /** The positions of the names in the objects that were searched. The first search in an object needs no index. */
+  private readonly indexes = new Map<readonly string[], Map<string, number>>();
+
+  /** @returns the value that takes the place of `json` */
+  change(json: Json, [leg, ...rest]: readonly Leg[], change: Change): Json {
+    const { replaces, adds, value } = change;
+    if (leg === undefined) return replaces && value !== undefined ? value : json;
+    const added = adds && rest.length === 0 ? value : undefined;
+    const container = typeof json === 'string' ? undefined : (json as OwnContainer);
+    if (typeof leg === 'string') {
+      if (container?.keys === undefined) return json;
+      const at = this.find(container.keys, leg);
+      if (at >= 0) return this.changeItem(container, at, rest, change);
+      if (added === undefined) return json;
+      container.items.push(added);
+      container.keys.push(JSON.stringify(leg));
+      return json;
+    }
+    // A value that is no array counts as an array of one value.
+    const array = container !== undefined && container.keys === undefined ? container : { items: [json] };
+    const at = leg(array.items.length);
+    if (at >= 0 && at < array.items.length)
+      return array === json ? this.changeItem(array, at, rest, change) : this.change(json, rest, change);
+    if (added === undefined) return json;
+    array.items.push(added);
+    return array;
   }
-  // A value that is no array counts as an array of one value.
-  const isArray = items !== undefined && keys === undefined;
-  const elements = isArray ? items : [json];
-  const at = leg(elements.length);
-  if (at >= 0 && at < elements.length) return isArray ? changedAt(at) : changed(json, rest, change);
-  return added === undefined ? json : { items: [...elements, added] };
+
+  private changeItem(container: OwnContainer, at: number, rest: readonly Leg[], change: Change): Json {
+    const { items, keys } = container;
+    if (change.value !== undefined || rest.length > 0) {
+      items[at] = this.change(items[at]!, rest, change);
+      return container;
+    }
+    spend(items.length);
+    items.splice(at, 1);
+    keys?.splice(at, 1);
+    if (keys !== undefined) this.indexes.delete(keys);
+    return container;
+  }
+
+  private find(keys: readonly string[], name: string): number {
+    const index = this.indexes.get(keys);
+    if (index === undefined) {
+      this.indexes.set(keys, new Map());
+      return indexOfKey(keys, name);
+    }
+    spend(INDEX_STEPS * (keys.length - index.size));
+    for (let at = index.size; at < keys.length; at++) index.set(unquoted(keys[at]!), at);
+    return index.get(name) ?? -1;
+  }
 }
 
 /** @param width 2 if a value follows each path, and 1 if the call has only paths */
@@ -69,6 +108,7 @@ function changing(width: 1 | 2, rule: Change): SqlFunction {
         let json = parseJson(textAt(0));
         if (json === undefined) return invalid('ER_JSON_SYNTAX', 'text');
         let followsMySql = isNormalizedJson || isNormalized(json);
+        const editor = new Editor();
         for (let i = 1; i < values.length; i += width) {
           if (values[i] === null) return null;
           const path = parsePath(textAt(i));
@@ -78,7 +118,7 @@ function changing(width: 1 | 2, rule: Change): SqlFunction {
           const value = width === 1 ? undefined : parseJson(jsonOfValue(values[i + 1]!, operands[i + 1]!.type));
           if (width === 2 && value === undefined) return invalid('ER_JSON_SYNTAX', 'text');
           followsMySql ||= isNormalized(value);
-          json = changed(json, path.legs, { ...rule, ...(value !== undefined && { value }) });
+          json = editor.change(json, path.legs, { ...rule, ...(value !== undefined && { value }) });
         }
         return printJson(followsMySql ? normalized(json) : json);
       };

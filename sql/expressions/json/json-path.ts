@@ -18,6 +18,8 @@ export interface Path {
 const STEP = /\s*(?:(\*\*)|\.\s*(\*|"(?:[^"\\]|\\.)*"|[^\s.[*"]+)|\[([^\]]*)\])/y;
 const INDEX = /^(?:(\d+)|last(?:\s*-\s*(\d+))?|-(\d+))$/;
 const PATH_LENGTH_MAX = 1_000;
+/** The steps for comparing a key, or for visiting a value. */
+const KEY_STEPS = 4;
 
 /**
  * @param followsMySql MySQL has no negative positions, and its `**` finds the outer values first
@@ -55,16 +57,27 @@ export function parsePath(text: string, followsMySql = false): Path | undefined 
 /** A wildcard can select a large part of the document, and each further step visits all of it. */
 function charged(step: Step): Step {
   return (json) => {
-    spend(typeof json === 'string' ? 1 : 1 + (json.keys?.length ?? 0));
-    return step(json);
+    const found = step(json);
+    spend(KEY_STEPS * (1 + found.length));
+    return found;
   };
 }
 
 /** The arrays and objects inside a value, and the value itself. */
-function descendants(json: Json, isOuterFirst: boolean): readonly Json[] {
-  if (typeof json === 'string') return [];
-  const inner = json.items.flatMap((item) => descendants(item, isOuterFirst));
-  return isOuterFirst ? [json, ...inner] : [...inner, json];
+function descendants(json: Json, isOuterFirst: boolean, found: Json[] = []): readonly Json[] {
+  if (typeof json === 'string') return found;
+  spend(KEY_STEPS * json.items.length);
+  if (isOuterFirst) found.push(json);
+  for (const item of json.items) descendants(item, isOuterFirst, found);
+  if (!isOuterFirst) found.push(json);
+  return found;
+}
+
+/** The position of the member with this name, or -1. */
+export function indexOfKey(keys: readonly string[], name: string): number {
+  const index = keys.findIndex((key) => unquoted(key) === name);
+  spend(KEY_STEPS * (index < 0 ? keys.length : index));
+  return index;
 }
 
 function member(key: string): Step | undefined {
@@ -72,8 +85,9 @@ function member(key: string): Step | undefined {
   const name = unquoted(key);
   return (json) => {
     if (typeof json === 'string' || json.keys === undefined) return [];
-    const position = json.keys.findIndex((each) => unquoted(each) === name);
-    return key === '*' ? json.items : position < 0 ? [] : [json.items[position]!];
+    if (key === '*') return json.items;
+    const position = indexOfKey(json.keys, name);
+    return position < 0 ? [] : [json.items[position]!];
   };
 }
 
