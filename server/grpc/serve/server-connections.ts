@@ -1,12 +1,14 @@
 import type { Socket } from 'node:net';
 import { ServerInterceptingCall, type ServerInterceptor, type ServerOptions } from '@grpc/grpc-js';
 import { TinyKvService } from '#cluster/services/gen/tinykvpb';
-import { UnfinishedMessages } from '#cluster/services/unfinished-messages';
+import { type UnfinishedLimits, UnfinishedMessages } from '#cluster/services/unfinished-messages';
 import { MAX_STORE_MESSAGE_BYTES } from '#server/grpc/limits';
 import { ConnectionLimit } from '#server/system/connection-limit';
 import { USER_GATE } from '#server/system/user-gate';
+import { DecompressionQueue, keepLongDeadline, streamOf } from './base-call';
+import { OpenStreams } from './open-streams';
 import { RefusedConnections } from './refused-connections';
-import { countedCall } from './unfinished-calls';
+import { countWholeStream, countedCall } from './unfinished-calls';
 
 /** A connection without an open call is closed after this time. gRPC tells the client, which reconnects on demand. */
 const IDLE_MS = 20_000;
@@ -19,8 +21,12 @@ const FIRST_CALL_MS = 45_000;
 
 /** The open calls of one connection. The client of a further call waits until one has ended. */
 const CALLS_MAX = 1_024;
+/** The streaming calls of all connections. Our clients need a few each. */
+const STREAMS_MAX = 16_384;
 
 const UNFINISHED_LIMITS = { sharedBytes: 64 * 1024 * 1024, messageBytesMax: MAX_STORE_MESSAGE_BYTES };
+/** A snapshot is as large as its region, which has no fixed limit. So it has only the deadline. */
+const SNAPSHOT_LIMITS = { sharedBytes: Infinity, messageBytesMax: Infinity };
 
 /** The calls that show that a connection comes from another store. */
 const CALLS_OF_STORES: readonly string[] = [TinyKvService.raft, TinyKvService.batchRaft, TinyKvService.snapshot].map(
@@ -45,6 +51,9 @@ export class ServerConnections {
   private readonly refused = new RefusedConnections();
   /** Stores have a budget of their own, so that clients cannot delay Raft. */
   private readonly unfinished = { ofClients: newBudget(), ofStores: newBudget() };
+  private readonly snapshots = newBudget(SNAPSHOT_LIMITS);
+  private readonly decompression = new DecompressionQueue();
+  private readonly streams = new OpenStreams(STREAMS_MAX);
 
   constructor(private readonly admission: Admission = {}) {}
 
@@ -55,7 +64,7 @@ export class ServerConnections {
 
   /** Adds to the options of the server. A call that one of their interceptors rejects does not count as a use. */
   options(others: ServerOptions): ServerOptions {
-    const interceptors = [this.countUnfinished, ...(others.interceptors ?? []), this.recordUse];
+    const interceptors = [this.limitCall, ...(others.interceptors ?? []), this.recordUse];
     return {
       ...others,
       'grpc.max_connection_idle_ms': IDLE_MS,
@@ -112,8 +121,14 @@ export class ServerConnections {
     this.limit.closeAll();
   }
 
-  private readonly countUnfinished: ServerInterceptor = ({ path, requestStream }, call) =>
-    countedCall(call, requestStream, this.budgetFor(path));
+  private readonly limitCall: ServerInterceptor = ({ path, requestStream, responseStream }, call) => {
+    keepLongDeadline(call);
+    this.decompression.add(call);
+    const socket = requestStream || responseStream ? this.sockets.get(call.getPeer()) : undefined;
+    if (socket !== undefined) this.streams.add(socket, streamOf(call));
+    if (path === TinyKvService.snapshot.path) countWholeStream(call, this.snapshots);
+    return countedCall(call, requestStream, this.budgetFor(path));
+  };
 
   private readonly recordUse: ServerInterceptor = ({ path }, call) => {
     const socket = this.sockets.get(call.getPeer());
@@ -128,8 +143,8 @@ export class ServerConnections {
   };
 }
 
-function newBudget(): UnfinishedMessages {
-  return new UnfinishedMessages(UNFINISHED_LIMITS, (delayMs, callback) => setTimeout(callback, delayMs).unref());
+function newBudget(limits: UnfinishedLimits = UNFINISHED_LIMITS): UnfinishedMessages {
+  return new UnfinishedMessages(limits, (delayMs, callback) => setTimeout(callback, delayMs).unref());
 }
 
 /** Unlike `resume`, this drops no data if the socket has no listener yet. */

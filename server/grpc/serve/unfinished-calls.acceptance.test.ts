@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, type IncomingHttpHeaders } from 'node:http2';
 import { connect as connectSocket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { gzipSync } from 'node:zlib';
+import zlib, { gzipSync } from 'node:zlib';
 
 import { UnfinishedMessages } from '#cluster/services/unfinished-messages';
 import { RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
@@ -17,7 +17,7 @@ import { ServerConnections } from './server-connections';
 
 const MIB = 1024 * 1024;
 const PUT = Buffer.from(RawPutRequest.encode(RawPutRequest.create({ value: new Uint8Array(MIB) })).finish());
-const handlers = { calls: { rawPut: async () => RawPutResponse.create() }, receive: () => undefined };
+const handlers = { calls: { rawPut: () => sleep(10, RawPutResponse.create()) }, receive: () => undefined };
 
 let server: RunningServer;
 let session: ClientHttp2Session;
@@ -110,4 +110,24 @@ test('a call with an infinite timeout waits for its answer with timers that Node
   expect((await client.call(1, 'rawPut', RawPutRequest.create(), Infinity)).kind).toBe('answered');
   expect(timers.mock.calls.filter(([, delayMs = 0]) => delayMs >= 2 ** 31)).toEqual([]);
   client.close();
+});
+
+test('a call of another client with a timeout of a year gets its answer', async () => {
+  expect(await statusOf(call('RawPut', { 'grpc-timeout': '9000H' }).end(message(PUT)))).toBe('0');
+});
+
+test('compressed requests are decompressed one after the other, even after one that is cut off', async () => {
+  const running = new Set<zlib.Gunzip>();
+  let runningMax = 0;
+  const { write } = zlib.Gunzip.prototype;
+  jest.spyOn(zlib.Gunzip.prototype, 'write').mockImplementation(function (this: zlib.Gunzip, ...given) {
+    for (const other of running) if (other.readableEnded || other.destroyed) running.delete(other);
+    runningMax = Math.max(runningMax, running.add(this).size);
+    return write.apply(this, given);
+  });
+  const compressed = gzipSync(PUT);
+  const statuses = [compressed.subarray(0, 100), compressed, compressed].map((payload) =>
+    statusOf(call('RawPut', { 'grpc-encoding': 'gzip' }).end(message(payload, true))),
+  );
+  expect([await Promise.all(statuses), runningMax]).toEqual([['13', '0', '0'], 1]);
 });

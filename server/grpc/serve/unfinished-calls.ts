@@ -9,6 +9,7 @@ import {
   type MessageSource,
   type UnfinishedMessages,
 } from '#cluster/services/unfinished-messages';
+import { streamOf } from './base-call';
 
 /** A message begins with a byte that says whether it is compressed, and with its length in 4 bytes. */
 const PREFIX_BYTES = 5;
@@ -39,7 +40,7 @@ class MessageBoundaries {
 }
 
 /**
- * @param call the call that the first interceptor gets. Only its private field `stream` shows parts of messages
+ * @param call the call that the first interceptor gets.
  * @param isStream whether the call has many requests. grpc-js keeps a single one until the client ends its side, so that
  *   request is unfinished from the headers to the end
  */
@@ -56,6 +57,11 @@ export function countedCall(
   return new ServerInterceptingCall(call, { start: (next) => next({ onReceiveMessage }) });
 }
 
+/** Counts all messages of a stream as one, because its handler keeps them until the end. */
+export function countWholeStream(call: ServerInterceptingCallInterface, messages: UnfinishedMessages): void {
+  void new UnfinishedCall(call, false, messages);
+}
+
 class UnfinishedCall implements MessageSource {
   private readonly stream: ServerHttp2Stream;
   private isOver = false;
@@ -66,7 +72,7 @@ class UnfinishedCall implements MessageSource {
     isStream: boolean,
     private readonly messages: UnfinishedMessages,
   ) {
-    this.stream = (call as unknown as { readonly stream: ServerHttp2Stream }).stream;
+    this.stream = streamOf(call);
     const boundaries = isStream ? new MessageBoundaries() : undefined;
     // grpc-js has paused the stream, so a listener does not start it.
     this.stream.on('data', (chunk: Buffer) => {
