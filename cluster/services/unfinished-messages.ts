@@ -43,7 +43,7 @@ export interface UnfinishedLimits {
   readonly messageBytesMax: number;
 }
 
-class Progress {
+class RateCheck {
   private bytes = 0;
   private ticks = 0;
 
@@ -60,17 +60,17 @@ class Progress {
   }
 }
 
-class Message {
+class UnfinishedMessage {
   bytes = 0;
   /** The bytes with their overhead. */
   memoryBytes = 0;
-  readonly usual = new Progress(USUAL_RATE);
-  readonly urgent = new Progress(URGENT_RATE);
+  readonly usual = new RateCheck(USUAL_RATE);
+  readonly urgent = new RateCheck(URGENT_RATE);
 }
 
 export class UnfinishedMessages {
   /** The message that has been silent for the longest time is first. */
-  private readonly messages = new Map<MessageSource, Message>();
+  private readonly messages = new Map<MessageSource, UnfinishedMessage>();
   /** The paused sources, in the order of their arrival. */
   private readonly waiting = new Set<MessageSource>();
   private readonly overdrafts = new Set<MessageSource>();
@@ -90,7 +90,7 @@ export class UnfinishedMessages {
   /** Counts a chunk of the source's message, or begins a message. It may pause or drop this source, and drop others. */
   add(source: MessageSource, bytes: number): void {
     const known = this.messages.get(source);
-    const message = known ?? new Message();
+    const message = known ?? new UnfinishedMessage();
     this.messages.delete(source);
     this.messages.set(source, message);
     const memoryBytes = bytes + (known === undefined ? MESSAGE_OVERHEAD_BYTES : CHUNK_OVERHEAD_BYTES);

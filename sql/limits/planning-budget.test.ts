@@ -95,13 +95,13 @@ test('the expressions of all uses of a table of WITH count, and a plan that does
   expect(node.memory.rows.usedBytes).toBe(0);
 });
 
-test('more than 500,000 expressions are refused, unless the statement pauses between them', () => {
+test('more than 300,000 expressions are refused, unless the statement pauses between them', () => {
   const thread = { pauses: 0 };
   const budget = new PlanningBudget(thread);
-  budget.countExpressions(500_000);
+  budget.countExpressions(300_000);
   thread.pauses++;
-  budget.countExpressions(500_000);
-  expect(() => budget.countExpressions(1)).toThrow('more than 500000 expressions');
+  budget.countExpressions(300_000);
+  expect(() => budget.countExpressions(1)).toThrow('more than 300000 expressions');
 });
 
 test('JSON_SET with many paths needs few steps in a large object', async () => {

@@ -10,7 +10,7 @@ import type { MemoryAccount } from './memory-pool';
 import { STEPS_MAX, STEPS_PER_READ, type WorkMeter, metered, tooManySteps } from './work';
 
 /** Planning needs a few microseconds for each name, literal and operation. */
-const EXPRESSIONS_MAX = 500_000;
+const EXPRESSIONS_MAX = 300_000;
 /** The memory of one of them in a plan. Memory is taken in batches, so a short statement needs none. */
 const EXPRESSION_BYTES = 500;
 const EXPRESSIONS_PER_BATCH = 1_024;

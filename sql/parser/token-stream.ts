@@ -22,7 +22,7 @@ const RESERVED = new Set(
 const PARENTHESES_MAX = 200;
 
 /** The most tokens that the parser takes without a pause. It pauses only between the rows of `VALUES`. */
-const STEP_TOKENS_MAX = 1_500_000;
+const STEP_TOKENS_MAX = 1_000_000;
 
 /** The tokens of a statement, and the position of the parser in them. */
 export class TokenStream {

@@ -69,7 +69,8 @@ class JsonParser {
       items.push(item);
     }
     this.hasDuplicateKeys ||= hasDuplicates(keys);
-    return isObject ? { items, keys } : { items };
+    // An array that has grown has room for 17 items, and its copy has none to spare.
+    return isObject ? { items: items.slice(), keys: keys.slice() } : { items: items.slice() };
   }
 
   private scalar(): string | undefined {

@@ -38,7 +38,7 @@ interface OwnContainer {
 }
 
 /** Changes a document in place, so that the work for each further path does not depend on the document's size. */
-class Editor {
+class JsonEditor {
   /** The positions of the names in the objects that were searched. The first search in an object needs no index. */
   private readonly indexes = new Map<readonly string[], Map<string, number>>();
 
@@ -108,7 +108,7 @@ function changing(width: 1 | 2, rule: Change): SqlFunction {
         let json = parseJson(textAt(0));
         if (json === undefined) return invalid('ER_JSON_SYNTAX', 'text');
         let followsMySql = isNormalizedJson || isNormalized(json);
-        const editor = new Editor();
+        const editor = new JsonEditor();
         for (let i = 1; i < values.length; i += width) {
           if (values[i] === null) return null;
           const path = parsePath(textAt(i));
