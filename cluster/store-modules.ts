@@ -17,6 +17,7 @@ export interface StoreModules {
   '#cluster/production/logs/bounded-logs': typeof import('#cluster/production/logs/bounded-logs');
   '#cluster/production/reads/known-time': typeof import('#cluster/production/reads/known-time');
   '#cluster/production/reads/leader-lease': typeof import('#cluster/production/reads/leader-lease');
+  '#cluster/production/reads/lock-runs': typeof import('#cluster/production/reads/lock-runs');
   '#cluster/production/reads/read-index': typeof import('#cluster/production/reads/read-index');
   '#cluster/production/reads/thrifty-rounds': typeof import('#cluster/production/reads/thrifty-rounds');
   '#cluster/production/regions/estimated-sizes': typeof import('#cluster/production/regions/estimated-sizes');

@@ -11,6 +11,13 @@ export interface Leadership {
   readonly term: number;
 }
 
+/** The call to the scheduler in one term. */
+interface Question {
+  readonly term: number;
+  readonly answered: Promise<void>;
+  isAnswered: boolean;
+}
+
 /**
  * Refuses requests whose versions garbage collection may have deleted.
  *
@@ -23,8 +30,8 @@ export interface Leadership {
  */
 export class SafePointGuard {
   private safePoint = 0n;
-  /** For each region, the last term in which this store has asked the scheduler, and the completion of that call. */
-  private readonly asked = new Map<number, { readonly term: number; readonly answered: Promise<void> }>();
+  /** For each region, the last call to the scheduler. */
+  private readonly asked = new Map<number, Question>();
 
   constructor(private readonly scheduler: Pick<SchedulerClient, 'gcSafePoint'>) {}
 
@@ -60,13 +67,25 @@ export class SafePointGuard {
     );
   }
 
+  /**
+   * A timestamp above which nothing was collected from the snapshots that were taken so far in this term. It never waits.
+   * @returns `undefined` until the scheduler has answered
+   */
+  knownIn(leadership: Leadership): bigint | undefined {
+    void this.askOnce(leadership);
+    return this.asked.get(leadership.regionId)!.isAnswered ? this.safePoint : undefined;
+  }
+
   private askOnce({ regionId, term }: Leadership): Promise<void> {
     const known = this.asked.get(regionId);
     if (known?.term === term) return known.answered;
-    const answered = this.ask();
-    this.asked.set(regionId, { term, answered });
-    answered.catch(() => this.asked.delete(regionId));
-    return answered;
+    const question: Question = { term, answered: this.ask(), isAnswered: false };
+    this.asked.set(regionId, question);
+    question.answered.then(
+      () => (question.isAnswered = true),
+      () => this.asked.delete(regionId),
+    );
+    return question.answered;
   }
 
   private async ask(): Promise<void> {

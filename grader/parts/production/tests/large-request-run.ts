@@ -43,6 +43,8 @@ const OVERWRITTEN_KEYS = 1_100;
 /** More records than one request of the coprocessor reads, which is 16,384. */
 const DELETED_KEYS = 16_400;
 const ONE_PHASE_KEYS = 4_096;
+/** More records than a store steps over before it remembers them as a run, which is 8. */
+const LOCKS_IN_A_ROW = 12;
 
 /** With this factor, every sync takes longer than the 3 s after which a disk counts as stuck. */
 const STUCK_DISK_FACTOR = 12_000;
@@ -81,6 +83,7 @@ export async function runLargeRequests(context: ScenarioContext): Promise<void> 
   const safePoint = await context.within(STEP_MS_MAX, 'Many keys are overwritten', run.leaveGarbage());
   await step('Scans cross many deleted keys', run.crossDeletedKeys());
   await step('Old versions are collected', run.collect(safePoint));
+  await step('A key is locked many times', run.lockRepeatedly());
 }
 
 /** A key as text, and its value; `undefined` deletes the key. */
@@ -246,6 +249,24 @@ class LargeRequestRun {
       () => ({ unsafe: kept.length < keys }),
     );
     for (const name of ['overwritten', 'left to the collector']) await this.checkRange(name);
+  }
+
+  /** Each round leaves a run of records that are no versions. A snapshot from before it must not be affected. */
+  async lockRepeatedly(): Promise<void> {
+    const name = 'locked 00000';
+    const key = bytesOf(name);
+    for (const value of [numbered(1), undefined, numbered(2)]) {
+      const [earlier, earlierValue] = [await retried(() => this.transactions.begin()), this.expected.get(name)];
+      await this.write([[name, value]]);
+      for (let i = 0; i < LOCKS_IN_A_ROW; i++) {
+        const transaction = await retried(() => this.transactions.begin());
+        checkBytes(await transaction.get(key), value, 'snapshot isolation', 'A read of a locked key', alwaysUnsafe);
+        transaction.lock(key);
+        await transaction.commit();
+      }
+      await this.checkRange('locked');
+      checkBytes(await earlier.get(key), earlierValue, 'snapshot isolation', 'A read before the locks', alwaysUnsafe);
+    }
   }
 
   async write(writes: readonly Write[], client = this.transactions): Promise<void> {
