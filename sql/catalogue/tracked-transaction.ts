@@ -59,6 +59,11 @@ export class TrackedTransaction {
     return lastWriteLocks.filter(({ version }) => version > this.schema.version);
   }
 
+  /** The ids of the tables that the transaction writes or depends on. */
+  get tableIds(): number[] {
+    return [...this.written.keys()];
+  }
+
   get writesTables(): boolean {
     return this.written.size > 0;
   }

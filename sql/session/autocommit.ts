@@ -66,20 +66,36 @@ async function untilCommitted<Result>(
       node.end(tracked);
     }
     deadline = Math.min(deadline, now() + RETRY_MS);
+    const attempt = { tracked, workMs, totalMs: node.runtime.now() - beganAt };
     await backoff.wait();
-    await turn.take(tracked.transaction.mutatedKeyIds, workMs, deadline - now());
+    await turn.take(attempt, deadline);
   }
 }
 
-/** Whether another statement has the turn for a key that the transaction writes. */
-export function mustGiveWay(turns: KeyTurns, { transaction }: TrackedTransaction): boolean {
-  return turns.busiest(transaction.mutatedKeyIds) !== undefined;
+/** Whether another statement has the turn for a key that the transaction writes, or for one of its tables. */
+export function mustGiveWay(turns: KeyTurns, tracked: TrackedTransaction): boolean {
+  const { hasMutations, mutatedKeyIds } = tracked.transaction;
+  return hasMutations && (turns.busiest(mutatedKeyIds) ?? turns.busiest(tableTurnIds(tracked))) !== undefined;
+}
+
+function tableTurnIds({ tableIds }: TrackedTransaction): string[] {
+  return tableIds.map((id) => `table ${id}`);
+}
+
+/** An attempt that has not committed. */
+interface Attempt {
+  readonly tracked: TrackedTransaction;
+  /** How long it took without its commit, and with it. */
+  readonly workMs: number;
+  readonly totalMs: number;
 }
 
 /**
  * A session that writes a row without a pause would win every conflict. So a statement that is retried takes the turn
  * for its keys, and the other statements of this server queue behind it. The turn can run out during a commit, because
  * the commit may wait for a table lock whose holder needs the same turn.
+ *
+ * A statement with protected reads also conflicts with the writers of other keys, so it takes the turn for its tables.
  */
 class StatementTurn {
   private turn: Turn | undefined;
@@ -87,17 +103,32 @@ class StatementTurn {
   constructor(private readonly environment: AutocommitEnvironment) {}
 
   /** Keeps the turn for another attempt, or waits for it. If it does not come in time, that attempt runs without it. */
-  async take(keyIds: string[], workMs: number, timeoutMs: number): Promise<void> {
-    const { node, turns, interruption } = this.environment;
-    const keyId = turns.busiest(keyIds) ?? keyIds[0];
-    if (this.turn?.renew() === true || keyId === undefined) return;
-    const waiting = turns.wait(keyId, workMs, timeoutMs, keyIds);
-    this.turn = await interruption.wait(waiting).catch((error: unknown) => {
+  async take({ tracked, workMs, totalMs }: Attempt, deadline: number): Promise<void> {
+    if (this.turn?.renew() === true) return;
+    const { node, interruption } = this.environment;
+    const { hasProtectedReads, mutatedKeyIds } = tracked.transaction;
+    const tables = tableTurnIds(tracked);
+    // The other writers wait for at most `RETRY_MS`, so a slower statement would delay them in vain.
+    if (hasProtectedReads && totalMs < RETRY_MS) {
+      this.turn = await this.wait([...tables, ...mutatedKeyIds], totalMs, deadline);
+    } else {
+      // Writers of different keys do not conflict, so each one passes the turn for the table on at once.
+      if (this.environment.turns.busiest(tables) !== undefined) (await this.wait(tables, 0, deadline))?.end();
+      this.turn = await this.wait(mutatedKeyIds, workMs, deadline);
+    }
+    // The attempt that begins first wins. Without a gap between our turns, no other server could ever begin first.
+    if (this.turn !== undefined) await interruption.sleep(node.runtime.random(1 + Math.floor(workMs / 2)));
+  }
+
+  private wait(ids: string[], attemptMs: number, deadline: number): Promise<Turn | undefined> | undefined {
+    const { turns, interruption, now } = this.environment;
+    const id = turns.busiest(ids) ?? ids[0];
+    if (id === undefined) return undefined;
+    const waiting = turns.wait(id, attemptMs, deadline - now(), ids);
+    return interruption.wait(waiting).catch((error: unknown) => {
       void waiting.then((turn) => turn?.end());
       throw error;
     });
-    // The attempt that begins first wins. Without a gap between our turns, no other server could ever begin first.
-    if (this.turn !== undefined) await interruption.sleep(node.runtime.random(1 + Math.floor(workMs / 2)));
   }
 
   end(): void {
