@@ -6,6 +6,9 @@ import { nextUserKey } from '#kit/mvcc/keys';
 import { ProtectedReads } from './protected-reads';
 import type { BoundedRange, SnapshotReads } from './snapshot-reads';
 
+/** Room for about 7,000 short ranges. */
+const BYTES_MAX = 2 * 1024 * 1024;
+
 /** @param locked the keys that have a lock during the reads */
 async function validatedRanges(
   keys: readonly string[],
@@ -13,7 +16,7 @@ async function validatedRanges(
   lockedAtCommit = locked,
 ): Promise<BoundedRange[]> {
   let locks = new Set(locked);
-  const reads = new ProtectedReads((key) => locks.has(textOf(key)));
+  const reads = new ProtectedReads((key) => locks.has(textOf(key)), BYTES_MAX);
   for (const start of keys.map(bytesOf)) reads.add(1n, { start, end: nextUserKey(start) });
   locks = new Set(lockedAtCommit);
   reads.finish();
@@ -23,7 +26,8 @@ async function validatedRanges(
       if (version === 2n) scanned.push(range);
       return { entries: [], after: undefined };
     };
-    return { scan } as unknown as SnapshotReads;
+    const get = (start: Uint8Array) => scan({ start, end: nextUserKey(start) }).then(() => ({ notFound: true }));
+    return { scan, get } as unknown as SnapshotReads;
   };
   await reads.validate(2n, snapshotAt);
   return scanned;

@@ -13,13 +13,18 @@ import { nextUserKey } from '#kit/mvcc/keys';
 import { Aborted } from './commit-outcome';
 import type { BoundedRange, SnapshotReads } from './snapshot-reads';
 
-/** Beyond this many ranges of one snapshot, neighbours are merged, with the keys between them. */
-const RANGES_MAX = 8_192;
+/**
+ * Beyond this size of the ranges of one snapshot, neighbours are merged, and the commit also reads the keys between
+ * them. Each range counts with its two keys and a fixed overhead, so about 100,000 short ones fit.
+ */
+const BYTES_MAX = 32 * 1024 * 1024;
+const RANGE_BYTES = 280;
 const RANGES_AT_ONCE = 32;
 
 /** What was read from one snapshot. */
 interface Reads {
   ranges: BoundedRange[];
+  bytes: number;
   /** Single keys with a lock, by `keyId`. They are kept, because a rollback to a savepoint can remove their locks. */
   readonly lockedKeys: Map<string, BoundedRange>;
 }
@@ -29,7 +34,10 @@ export class ProtectedReads {
   private readonly reads = new Map<bigint, Reads>();
 
   /** @param isLocked whether the commit will lock a key. Its prewrite then notices a change by itself */
-  constructor(private readonly isLocked: (key: Uint8Array) => boolean) {}
+  constructor(
+    private readonly isLocked: (key: Uint8Array) => boolean,
+    private readonly bytesMax = BYTES_MAX,
+  ) {}
 
   get isEmpty(): boolean {
     return this.reads.size === 0;
@@ -37,18 +45,20 @@ export class ProtectedReads {
 
   add(version: bigint, { start, end }: BoundedRange): void {
     if (compareBytes(start, end) >= 0) return;
-    const reads: Reads = this.reads.get(version) ?? { ranges: [], lockedKeys: new Map() };
+    const reads: Reads = this.reads.get(version) ?? { ranges: [], bytes: 0, lockedKeys: new Map() };
     this.reads.set(version, reads);
     reads.ranges.push({ start: copyBytes(start), end: copyBytes(end) });
-    if (reads.ranges.length <= RANGES_MAX) return;
+    reads.bytes += rangeBytes({ start, end });
+    if (reads.bytes <= this.bytesMax) return;
     for (const range of reads.ranges) if (this.isLockedKey(range)) reads.lockedKeys.set(keyId(range.start), range);
-    reads.ranges = widen(this.merge(reads.ranges), RANGES_MAX / 2);
+    reads.ranges = widen(this.merge(reads.ranges), Math.ceil(reads.ranges.length / 2));
+    reads.bytes = reads.ranges.reduce((bytes, range) => bytes + rangeBytes(range), 0);
   }
 
   /** Call it when the transaction has all of its writes. Afterwards, `isEmpty` tells whether `validate` is needed. */
   finish(): void {
     for (const [version, reads] of this.reads) {
-      reads.ranges = widen(this.merge([...reads.ranges, ...reads.lockedKeys.values()]), RANGES_MAX);
+      reads.ranges = this.merge([...reads.ranges, ...reads.lockedKeys.values()]);
       if (reads.ranges.length === 0) this.reads.delete(version);
     }
   }
@@ -67,8 +77,8 @@ export class ProtectedReads {
       await Promise.all(checks.slice(i, i + RANGES_AT_ONCE).map((check) => check()));
   }
 
-  private isLockedKey({ start, end }: BoundedRange): boolean {
-    return equalBytes(end, nextUserKey(start)) && this.isLocked(start);
+  private isLockedKey(range: BoundedRange): boolean {
+    return isOneKey(range) && this.isLocked(range.start);
   }
 
   /** Sorts the ranges, joins those that touch, and drops the single keys that the commit locks. */
@@ -86,6 +96,10 @@ export class ProtectedReads {
   }
 }
 
+function rangeBytes({ start, end }: BoundedRange): number {
+  return RANGE_BYTES + start.length + end.length;
+}
+
 /**
  * Closes gaps between sorted ranges until only `count` ranges are left. A wider range is safe, because it can only add
  * conflicts. The gaps with the shortest common prefix stay, because they separate unrelated keys, such as two tables.
@@ -101,6 +115,10 @@ function widen(ranges: BoundedRange[], count: number): BoundedRange[] {
   }));
 }
 
+function isOneKey({ start, end }: BoundedRange): boolean {
+  return equalBytes(end, nextUserKey(start));
+}
+
 function commonPrefix(left: Uint8Array, right: Uint8Array): number {
   const difference = left.findIndex((byte, i) => byte !== right[i]);
   return difference < 0 ? left.length : difference;
@@ -112,7 +130,9 @@ async function checkUnchanged(range: BoundedRange, atRead: SnapshotReads, atComm
     const [old, current] = await Promise.all([before.next(), now.next()]);
     if (old.done === true && current.done === true) return;
     if (old.done !== true && current.done !== true && isSameEntry(old.value, current.value)) continue;
-    throw new Aborted('another transaction has written into a range that this one has read with a lock');
+    throw new Aborted(
+      'another transaction has written into a range that this one has read with a lock, or in a writing statement',
+    );
   }
 }
 
@@ -121,6 +141,12 @@ function isSameEntry(left: KeyValue, right: KeyValue): boolean {
 }
 
 async function* entriesIn(reads: SnapshotReads, { start, end }: BoundedRange): AsyncGenerator<KeyValue> {
+  // A get costs a store much less than a scan.
+  if (isOneKey({ start, end })) {
+    const { value, notFound } = await reads.get(start);
+    if (!notFound) yield { key: start, value };
+    return;
+  }
   for (let next: Uint8Array | undefined = start; next !== undefined && compareBytes(next, end) < 0;) {
     const { entries, after } = await reads.scan({ start: next, end }, Infinity);
     yield* entries.filter(({ key }) => compareBytes(key, end) < 0);
