@@ -36,11 +36,11 @@ export async function listedRows(
       const expression = value.kind === 'default' && value.column === undefined ? undefined : compile(value, context);
       if (expression === undefined) {
         given.push(undefined);
-      } else if (expression.subqueries.length === 0) {
+      } else if (expression.isConstant) {
         given.push({ value: expression.evaluate([]), type: expression.type });
       } else {
-        protectReads();
-        given.push({ value: await evaluateWithQueries(expression, []), type: expression.type });
+        if (expression.subqueries.length > 0) protectReads();
+        given.push({ value: await evaluateWithQueries(expression, [], interruption), type: expression.type });
       }
     }
     rows.push(given);

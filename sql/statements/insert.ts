@@ -97,6 +97,7 @@ class Inserter {
     const batch: NewRow[] = [];
     let skipped: Row | undefined;
     for (const [i, given] of rows.entries()) {
+      if (context.execution.interruption.isDue) await context.execution.interruption.pause();
       let next: NewRow;
       try {
         next = this.newRow(omitted, given, i + 1);

@@ -107,7 +107,7 @@ async function computeAll(
     matched++;
     const all: Value[] = found.slice();
     for (const { id, value } of assignments) {
-      const given = value && { value: await evaluateWithQueries(value, all), type: value.type };
+      const given = value && { value: await evaluateWithQueries(value, all, interruption), type: value.type };
       all[offset + id] = values.stored(id, given, matched);
     }
     const row = all.slice(offset, offset + table.columns.length);
@@ -125,7 +125,7 @@ async function computeAll(
 
 /** @returns the number of changed rows */
 async function writeAll(
-  { ids }: StatementContext,
+  { ids, execution: { interruption } }: StatementContext,
   writer: ForeignKeyWriter,
   target: Target,
   updates: readonly Update[],
@@ -140,6 +140,7 @@ async function writeAll(
       const old = writer.rows.current(table, computed.old);
       if (old === undefined) continue;
       const next = old === computed.old ? computed.next : rebased(target, computed.next, old);
+      if (interruption.isDue) await interruption.pause();
       const violation = values.violationOf(next.row);
       if (violation !== undefined) throw violation;
       await writer.write(table, { old, next });
