@@ -82,7 +82,7 @@ function listToConfirm(rows: readonly ProblemRow[]): ProblemGroup[] {
 }
 
 export function aboutDownload(time: string): string {
-  return `The download must be complete, and must have been made after ${time}.`;
+  return `The download must have been made after ${time}, and must be complete.`;
 }
 
 /** The title of its group says all about a student who has handed in nothing, unless the platform disagrees. */

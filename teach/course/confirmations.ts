@@ -4,6 +4,7 @@
  */
 import { shellCommand } from '#grader/shell-command';
 import { UsageError } from '#grader/usage-error';
+import { wrap } from '#harness/report/text/wrap';
 import { visibleText } from '#kit/visible-text';
 import { strayFiles } from '#teach/class/mailed-work';
 import { needsScore } from '#teach/class/personal-grades';
@@ -140,13 +141,10 @@ export function howToConfirmMissing(listed: readonly ListedStudent[], assignment
     ([when, ids]) => `"${when}": [${ids.map(yamlText).join(', ')}]`,
   );
   const verb = confirmedMissing.length === 0 ? 'add this line to' : "let this line replace 'confirm-missing' in";
-  return [
-    '',
-    `If you downloaded all submissions after ${time}, confirm`,
-    `that the missing students score 0: ${verb}`,
-    `the assignment ${name}, and repeat the command:`,
-    `    confirm-missing: { ${lists.join(', ')} }`,
-  ];
+  const advice =
+    `If you downloaded all submissions after ${time}, the missing students score 0. To confirm that, ${verb} the ` +
+    `assignment ${name}, and repeat the command:`;
+  return ['', ...wrap(advice, 80), `    confirm-missing: { ${lists.join(', ')} }`];
 }
 
 function yamlText(id: string): string {

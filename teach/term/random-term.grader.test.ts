@@ -130,7 +130,7 @@ function confirmAll(played: PlayedTerm): ReturnType<PlayedTerm['term']> {
     const isWaiting = PEOPLE.some((person) => reasonOf(person).includes('Settle the earlier'));
     if (!isWaiting) assert.deepEqual([listed, mixed.length > 0], [expected, isMixed], first.output);
     assert.ok(listed.length === 0 || first.exitCode === 1);
-    const missing = PEOPLE.filter((person) => reasonOf(person).includes('The download must be complete'));
+    const missing = PEOPLE.filter((person) => reasonOf(person).includes('The download must have been made after'));
     assert.deepEqual(
       missing,
       PEOPLE.filter((person) => model.isListed(each, person)),
