@@ -274,6 +274,12 @@ describe("Canvas's test student", () => {
     );
   });
 
+  test('keeps the name that the roster has, so that its stored row stays valid', async () => {
+    sample.write(canvas('', TEST_STUDENT));
+    const { submissions } = await sample.grade('a', 'b', 'roster.csv');
+    expect(submissions.at(-1)).toMatchObject({ name: 'Student, Test', people: [] });
+  });
+
   test('gets no grade without a roster, or from a folder that has it as an author', async () => {
     course('students: { studenttest-999: { submitted: 2027-03-09 10:00 } }');
     const results = await sample.grade('a', 'b');

@@ -38,10 +38,10 @@ export function withRoster(
 ): { known: KnownStudent[]; missing: (Person & PlatformDeadline)[] } {
   const deadlines = roster && new WorksheetDeadlines(roster, assignment);
   const known = students.map((student, i): KnownStudent => {
-    const { people = [], notes = [], problem } = match?.students[i] ?? {};
+    const { people = [], testStudent, notes = [], problem } = match?.students[i] ?? {};
     // A student's settings are for the hand-in that counts.
-    const authors = isReplaced(match?.students[i]) ? [] : [student, ...(student.members ?? [])];
-    const identities = [...authors, ...people.flatMap(identitiesOf)];
+    const authors = isReplaced(match?.students[i]) && !testStudent ? [] : [student, ...(student.members ?? [])];
+    const identities = [...authors, ...(testStudent ?? people).flatMap(identitiesOf)];
     const uploaders = student.hasBorrowedAccount === true ? [] : people;
     const time = roster && worksheetTime(roster, uploaders);
     const lateSeconds = roster && worksheetDelay(roster, uploaders);
@@ -49,7 +49,7 @@ export function withRoster(
     const isDraft = people.some((person) => hasDraft(roster!, person)) || undefined;
     return {
       ...student,
-      ...completed(student, people),
+      ...completed(student, testStudent ?? people),
       identities,
       isDraft,
       attempts: [

@@ -101,7 +101,7 @@ export class Gradebook {
   isTest(index: number): boolean {
     const student = this.students[index];
     if (student === undefined) return false;
-    return this.match === undefined ? isTestAccount(student) : this.match.students[index]!.isTest === true;
+    return this.match === undefined ? isTestAccount(student) : this.match.students[index]!.testStudent !== undefined;
   }
 
   /** Says which column will get the grades, if they have this maximum. */

@@ -17,8 +17,8 @@ export interface StudentMatch {
   /** Those of the people who get it only because the roster has them in the group of an author. */
   readonly partners?: readonly Person[];
   readonly notes: readonly string[];
-  /** Present if the platform's test student has handed it in. Then nobody gets its grade. */
-  readonly isTest?: true;
+  /** Present if the platform's test student has handed it in, with its row if the roster has one. It gets no grade. */
+  readonly testStudent?: readonly Person[];
   /** The path of an ambiguous hand-in that may belong to one of the people, and so may replace this one. */
   readonly contestedBy?: string;
   /**
@@ -58,7 +58,7 @@ export function matchRoster(roster: Roster, students: readonly Student[]): Roste
   const owners = found.map((all) => [...new Set(all.flatMap(({ people, doubt }) => (doubt ? [] : people)))]);
   const candidates = found.map((all) => all.flatMap(({ people, doubt }) => (doubt ? people : [])));
   const matches = students.map((student, i): StudentMatch => {
-    if (tests[i]) return { people: [], notes: [], isTest: true };
+    if (tests[i]) return { people: [], notes: [], testStudent: named[i]!.flatMap(({ people }) => people) };
     const notes = found[i]!.flatMap(({ note }) => note ?? []);
     const sourcesOf = (person: Person): string[] =>
       students.filter((_, j) => owners[j]!.includes(person)).map(sourceOf);
