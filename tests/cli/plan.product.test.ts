@@ -35,7 +35,11 @@ test('class and term score the archives of hand-in: on time, late and missing', 
   writeFiles(folder, new Map(Object.entries(files)));
 
   const shared = '--course ~/course.yml --roster ~/roster.csv';
-  await output(`class ~/submissions ${shared} --assignment lab1 --out ~/grades/lab1 --workers 1 --allow-no-sandbox`);
+  const grade = `class ~/submissions ${shared} --assignment lab1 --out ~/grades/lab1 --workers 1 --allow-no-sandbox`;
+  const confirmation = /^ +confirm-missing: .*\n/m.exec(await output(grade))![0];
+  const course = readFileSync(join(folder, 'course.yml'), 'utf8').replace('  lab1:\n', `$&${confirmation}`);
+  writeFiles(folder, new Map([['course.yml', course]]));
+  await output(grade);
   await output(`term ~/grades ${shared} --until lab1 --out ~/term`);
 
   const imported = readFileSync(join(folder, 'grades', 'lab1', 'import-canvas.csv'), 'utf8');
