@@ -60,6 +60,8 @@ test.each([
   ['aggregates', `SELECT ${list(200, "MAX(CONCAT(s, '#'))")} ${ROW}`],
   ['FIELD', `SELECT FIELD(s, ${list(200, "'#'")}) ${ROW}`],
   ['a list', `SELECT 'x' IN (${list(200, 's')}) ${ROW}`],
+  ['VALUES', `INSERT INTO t (id) VALUES (9 + LENGTH(CONCAT(${list(200, 'HEX(RAND())')})))`],
+  ['UPDATE', `UPDATE t SET s = LEFT(CONCAT(${list(200, 'UPPER(s)')}), 1) WHERE id = 1`],
   ['SET', `SET @a = CONCAT(${list(200, 'HEX(RAND())')})`],
   ['an upsert', `INSERT INTO t (id) VALUES (1) ON DUPLICATE KEY UPDATE s = LEFT(CONCAT(${list(200, 'UPPER(s)')}), 1)`],
   ['the key of a join', `SELECT 1 FROM t JOIN t u ON CONCAT(${list(200, 'UPPER(t.s)')}) = UPPER(u.s) WHERE t.id = 1`],
