@@ -21,8 +21,8 @@ export type KeysToRead =
   | { readonly range: Required<KeyRange>; readonly maxRows?: number };
 
 /**
- * How many rows the first request of a range scan asks for, if their total is unknown. It is small, because a store
- * does not know where the range ends and may read past it.
+ * How many rows the first request of a range scan asks for, if their total is unknown. It is small, because the
+ * statement may need only the first rows.
  */
 const FIRST_PAGE = 16;
 export const PAGE_MAX = 256;
