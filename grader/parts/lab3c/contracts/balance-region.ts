@@ -3,6 +3,7 @@ import type { Clause, Contracts, Values } from '#grader/diagnosis/contracts/cont
 import { describeMove } from '#grader/parts/scenarios/describe';
 import { type Objection, describeInvolved, objectionTo, whyForbidden } from '#grader/parts/lab3c/tests/move-checks';
 import { equalValues } from '#harness/checkers/difference';
+import { capitalized } from '#harness/report/story/from-trace/wording';
 import type { Property } from '#harness/verdict/property';
 import type { RegionMove } from '#kit/scheduler/balance';
 import type * as BalanceRegion from '#labs/lab3c/balance-region';
@@ -87,7 +88,7 @@ export const BALANCE_REGION: Contracts<typeof BalanceRegion> = {
 
       const objection = objectionTo(before, move, call.overlooked);
       if (objection === undefined) return;
-      call.given(() => `${objection.involved} Here ${objection.why}.`);
+      call.given(() => `${objection.involved} ${capitalized(objection.why)}.`);
       const [clause, values] = PASSED_OVER[objection.choice](move);
       call.check(false, clause, () => values);
     });

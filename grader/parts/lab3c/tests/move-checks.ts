@@ -1,6 +1,5 @@
 /** Checks a move against the rules of the page. A check that fails says why, and gives one counterexample in words. */
 import { showList } from '#grader/diagnosis/contracts/values';
-import { describeMove } from '#grader/parts/scenarios/describe';
 import type { Overlooked } from '#harness/verdict/detail';
 import type { Property } from '#harness/verdict/property';
 import { quantity } from '#kit/quantity';
@@ -72,7 +71,6 @@ export function objectionTo(
   /** Objects if one of these stores could give one of these regions to one of those stores. */
   const object = (
     choice: Objection['choice'],
-    lead: string,
     { sources = stores, infos = regions, targets = stores },
   ): Objection | undefined => {
     for (const source of sources)
@@ -80,13 +78,15 @@ export function objectionTo(
         for (const target of targets) {
           if (brokenRule(info, source, target, maxReplicas) !== undefined) continue;
           if (!isStrict && source.size - target.size === 2 * info.approximateSize) continue;
-          const other = { regionId: info.region.id, fromStore: source.id, toStore: target.id };
+          // If the source or the region is wrong, some other target would only distract from that.
+          const toStore = choice === 'source' || choice === 'region' ? move!.toStore : target.id;
+          const other = { regionId: info.region.id, fromStore: source.id, toStore };
           const involved = describeInvolved(input, move === undefined ? [other] : [other, move]);
-          return { choice, why: `${lead}: ${describeMove(other)}`, involved };
+          return { choice, why: describeCounterexample(choice, info, source, target), involved };
         }
     return undefined;
   };
-  if (move === undefined) return object('no move', 'a move is possible', {});
+  if (move === undefined) return object('no move', {});
 
   const info = regions.find(({ region }) => region.id === move.regionId)!;
   const source = stores.find(({ id }) => id === move.fromStore)!;
@@ -96,10 +96,29 @@ export function objectionTo(
   const earlier = regions.filter((other) => COMES_BEFORE[role].includes(roleOf(other, source)));
   const emptier = stores.filter(({ size }) => size < target.size);
   return (
-    object('source', 'a fuller store can give a region', { sources: fuller }) ??
-    object('region', `a peer that comes before a ${role} can move`, { sources: [source], infos: earlier }) ??
-    object('target', 'an emptier store can take the region', { sources: [source], infos: [info], targets: emptier })
+    object('source', { sources: fuller }) ??
+    object('region', { sources: [source], infos: earlier }) ??
+    object('target', { sources: [source], infos: [info], targets: emptier })
   );
+}
+
+function describeCounterexample(
+  choice: Objection['choice'],
+  info: RegionInfo,
+  source: BalanceStore,
+  target: BalanceStore,
+): string {
+  const region = `region ${info.region.id}`;
+  switch (choice) {
+    case 'no move':
+      return `a move is possible, such as ${region} from store ${source.id} to store ${target.id}`;
+    case 'source':
+      return `store ${source.id} is fuller, and can give ${region}`;
+    case 'region':
+      return `store ${source.id} can give its ${roleOf(info, source)} of ${region}`;
+    case 'target':
+      return `store ${target.id} is emptier, and can take ${region}`;
+  }
 }
 
 type Role = 'pending peer' | 'follower' | 'leader' | 'none';
