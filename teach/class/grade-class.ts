@@ -164,11 +164,11 @@ class ClassGrading {
   }
 
   async choose(submission: Submission): Promise<ChosenWork> {
-    const { rivals, people, byHand, personal, rosterProblem, namesake, statedTime } = submission;
+    const { rivals, people, byHand, personal, rosterProblem, namesake, isDraft, statedTime } = submission;
     if (rivals === undefined || needsInstructor(submission)) return { submission };
     const outcomes = await gradeRivals(rivals.attempts, this.tests, (each) => this.tryAttempt(each));
     const best = bestAttempt(rivals.assignment, this.tests, outcomes);
-    const ofRow = { people, byHand, personal, rosterProblem, namesake, statedTime };
+    const ofRow = { people, byHand, personal, rosterProblem, namesake, isDraft, statedTime };
     return { ...best, submission: { ...best.submission, ...ofRow } };
   }
 

@@ -185,7 +185,7 @@ function marksOf(identities: readonly PersonFacts[]): Marks {
 }
 
 export function haveOneName(one: TermPerson, other: TermPerson): boolean {
-  return share(marksOf(one.identities).names, marksOf(other.identities).names);
+  return shareName(marksOf(one.identities), marksOf(other.identities));
 }
 
 function share(some: readonly string[], others: readonly string[]): boolean {
