@@ -22,7 +22,7 @@ export function compileWithinBudget(compile: Compile, node: ExpressionNode, cont
   return budget.run(() => {
     budget.countExpressions(1);
     if (node.kind === 'literal' || node.kind === 'parameter') return compile(node, context);
-    return recalled(budget, node, context) ?? compiledAnew(budget, compile, node, context);
+    return recalled(budget, node, context) ?? compileAndRemember(budget, compile, node, context);
   }, undefined);
 }
 
@@ -40,7 +40,7 @@ function recalled(
   return counted(folded.result, session.heldValues);
 }
 
-function compiledAnew(
+function compileAndRemember(
   budget: PlanningBudget<Expression>,
   compile: Compile,
   node: ExpressionNode,
