@@ -162,7 +162,7 @@ export class BalanceDecisions {
       );
     const forbidden = move && whyForbidden(input, move);
     expect(forbidden === undefined, forbidden?.property ?? property, forbidden?.why);
-    if (equalValues<unknown>(expected, move)) return;
+    if (equalValues(expected, move)) return;
     const objection = objectionTo(input, move);
     expect(objection === undefined, property, expected === BEST ? objection?.why : undefined);
   }
