@@ -15,7 +15,7 @@ import { codeHint } from './code-hints';
 const RESTART_MS = 5_000;
 
 /** The errors whose message names the cause. */
-const CLEAR_ERRORS = ['TypeKVError', 'SolutionError', 'ForbiddenCall', 'EntriesLost'];
+const CLEAR_ERRORS = ['TypeKVError', 'SolutionError', 'ForbiddenCall', 'EntriesLost', 'OlderCopy'];
 
 export interface EndedStoresEnvironment {
   readonly cluster: LocalCluster;

@@ -12,7 +12,8 @@ import {
   status,
 } from '@grpc/grpc-js';
 import { callProblem, type ClusterIdentity, isIdentity, UPGRADED, type WantedStore } from '#cluster/cluster-identity';
-import { FRAMES_HEADER, WITH_ACKS } from './frames/frame-socket';
+import { METHODS_OF_STORES } from './security';
+import { VERSION, VERSION_HEADER } from './store-version';
 
 const CLUSTER_HEADER = 'typekv-cluster';
 const STORE_HEADER = 'typekv-store';
@@ -26,17 +27,9 @@ export const WRONG_STORE = status.FAILED_PRECONDITION;
  */
 export const WRONG_CLUSTER = status.ALREADY_EXISTS;
 
-/** The cause and the remedy, if a store is too old to be a member. */
-export const OLD_STORE =
-  'a store older than TypeKV 0.10.0 cannot run beside this version. Stop all machines of the cluster and upgrade ' +
-  'them together, or upgrade them one version at a time';
-
-const RAFT_STREAMS = ['/tinykvpb.TinyKv/Raft', '/tinykvpb.TinyKv/BatchRaft'];
-
 /** The methods with which a store takes part in its cluster. The caller must name the cluster. */
 const METHODS_OF_MEMBERS = new Set([
-  ...RAFT_STREAMS,
-  '/tinykvpb.TinyKv/Snapshot',
+  ...METHODS_OF_STORES,
   ...['Bootstrap', 'PutStore', 'StoreHeartbeat', 'RegionHeartbeat', 'AskSplit'].map(
     (name) => `/schedulerpb.Scheduler/${name}`,
   ),
@@ -50,8 +43,7 @@ export interface StoreOfCluster {
 }
 
 /**
- * An interceptor for a store's server. It rejects calls that are meant for another cluster or another store, and the
- * Raft messages of a store that is too old.
+ * An interceptor for a store's server. It rejects calls that are meant for another cluster or another store.
  * @param refused called for each rejected call, with the reason and the caller's address
  */
 export function requireIdentity(
@@ -70,14 +62,18 @@ export function requireIdentity(
       start: (next) => next({ onReceiveMetadata }),
       sendMetadata(metadata, next) {
         metadata.set(CLUSTER_HEADER, own);
+        metadata.set(VERSION_HEADER, VERSION);
         next(metadata);
       },
     });
   };
 }
 
-/** An interceptor for a connection to `address`. It names the wanted store in each call, and checks who answers. */
-export function expectIdentity(address: string, { cluster, storeId }: StoreOfCluster): Interceptor {
+/**
+ * An interceptor for a connection to `address`. It names the wanted store in each call, and checks who answers.
+ * @param namedVersion called for each response that names the store's version
+ */
+export function expectIdentity(address: string, { cluster, storeId }: StoreOfCluster, namedVersion: () => void): Interceptor {
   if (storeId !== undefined) cluster.knows(storeId);
   return (options, nextCall) => {
     const call = nextCall(options);
@@ -86,8 +82,10 @@ export function expectIdentity(address: string, { cluster, storeId }: StoreOfClu
       start(metadata, listener, next) {
         if (cluster.current !== undefined) metadata.set(CLUSTER_HEADER, cluster.current);
         if (storeId !== undefined) metadata.set(STORE_HEADER, String(storeId));
+        metadata.set(VERSION_HEADER, VERSION);
         next(metadata, {
           onReceiveMetadata(headers: Metadata) {
+            if (headers.get(VERSION_HEADER).length > 0) namedVersion();
             // lab1's single node names no cluster and serves every call, so only the caller can notice the mistake.
             problem = cluster.answered(clusterIn(headers) ?? UPGRADED, storeId);
             if (problem === undefined) listener.onReceiveMetadata(headers);
@@ -117,12 +115,8 @@ function wantedIn(metadata: Metadata): WantedStore {
   return { cluster: clusterIn(metadata), storeId: storeId === undefined ? undefined : Number(storeId) };
 }
 
-/**
- * Why the caller must not act as a member. Stores ask for frames with acknowledgements since version 0.10.0, so that
- * header tells their age. Without its Raft messages, an older store is cut off as in a partition, which is safe.
- */
+/** Why the caller must not act as a member. */
 function memberProblem(metadata: Metadata, path: string): string | undefined {
-  if (RAFT_STREAMS.includes(path) && metadata.get(FRAMES_HEADER)[0] !== WITH_ACKS) return OLD_STORE;
   if (!METHODS_OF_MEMBERS.has(path) || clusterIn(metadata) !== undefined) return undefined;
   return `only stores call ${path}, and they must send the metadata ${CLUSTER_HEADER}`;
 }

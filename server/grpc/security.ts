@@ -39,7 +39,10 @@ export function usesTls(security: Security | undefined): security is Security & 
 export const LOCAL_TOKEN_NAME = 'local-token';
 
 /** The methods that only stores may call. */
-const METHODS_OF_STORES = ['Raft', 'BatchRaft', 'Snapshot'].map((name) => `/tinykvpb.TinyKv/${name}`);
+export const METHODS_OF_STORES: readonly string[] = [
+  ...['Raft', 'BatchRaft', 'Snapshot'].map((name) => `/tinykvpb.TinyKv/${name}`),
+  '/typekv.Inspection/Meet',
+];
 
 const contexts = new WeakMap<Security, SecureContext>();
 

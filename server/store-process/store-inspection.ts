@@ -38,8 +38,11 @@ export interface StoreInspection {
   readonly certificate?: CertificatePeriod | undefined;
   /** The stores that this store knows. Missing without a scheduler. */
   readonly stores?: readonly StoreRecord[];
-  /** Missing if the store has version 0.11.0 or earlier. */
+  /** The version of TypeKV. Missing if the store has version 0.12.0. */
+  readonly version?: string;
   readonly settings?: SharedSettings | undefined;
+  /** The stores that it has last met on an older copy of their data. */
+  readonly olderCopies?: readonly number[];
   readonly metrics: StoreMetrics;
 }
 

@@ -18,8 +18,8 @@ export interface StoreMetrics {
   readonly logEntries: number;
   /** Writes that were synced to disk. Several requests can share one. */
   readonly syncedWrites: number;
-  /** See `QuorumRounds`. Missing if the store has version 0.11.0 or earlier. */
-  readonly quorumRounds?: number;
+  /** See `QuorumRounds`. */
+  readonly quorumRounds: number;
   readonly cpuSeconds: number;
   /** The current resident memory of the process. */
   readonly memoryBytes: number;

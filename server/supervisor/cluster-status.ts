@@ -17,6 +17,7 @@ import {
   unheardFollowers,
   unreachableLeader,
   witnessesOf,
+  witnessesOfCopy,
 } from './testimony';
 
 /** The state of a running cluster. `cluster status --json` prints it, and the API of a running cluster serves it. */
@@ -70,7 +71,7 @@ export interface StoreStatus {
   readonly snapshotBytes: number;
   /** The engine of its data. Missing if the store has not answered. */
   readonly engine?: EngineName | undefined;
-  /** Why the store does not run. Only its own machine knows that, unless it is `displaced` or too old. */
+  /** Why the store does not run. Only its own machine knows that, unless it is `displaced`, too old, or an older copy. */
   readonly problem?: StoreProblem | undefined;
   /** The number of regions that have a replica on the store. */
   readonly regions: number;
@@ -89,6 +90,8 @@ export interface StoreProblem {
    */
   readonly kind: 'missing' | 'damaged' | 'blocked' | 'crashed' | 'stuck' | 'displaced';
   readonly message: string;
+  /** Present only if the store's data are an older copy: the stores that have met it after the copy was made. */
+  readonly witnesses?: readonly number[];
 }
 
 export interface RegionStatus {
@@ -180,7 +183,8 @@ export function clusterStatus(directory: string, replicas: number, known: readon
   const machineOf = machinesOf(
     known.map(({ id, address }) => records.get(id) ?? { id, address: address ?? '', state: StoreState.Up }),
   );
-  const stores = known.map(({ id, address, process: pid, inspection, problem, isStarting, isPaused }) => ({
+  const problems = new Map(known.map((store) => [store.id, problemOf(store, known)]));
+  const stores = known.map(({ id, address, process: pid, inspection, isStarting, isPaused }) => ({
     id,
     address,
     machine: address === null ? null : machineOf(id),
@@ -193,7 +197,7 @@ export function clusterStatus(directory: string, replicas: number, known: readon
     heardBy: witnesses.get(id),
     snapshotBytes: inspection?.snapshotBytes ?? 0,
     engine: inspection?.engine,
-    problem,
+    problem: problems.get(id),
     regions: regions.filter((region) => region.stores.includes(id)).length,
     leaders: regions.filter(({ leader }) => leader === id).length,
   }));
@@ -218,6 +222,18 @@ export function clusterStatus(directory: string, replicas: number, known: readon
       ...machineWarnings({ replicas, schedulerMembers, schedulerStalled, stores, regions }, here),
     ],
   };
+}
+
+/** What the store's own machine knows, or else what other stores have found out about it. */
+function problemOf(store: KnownStore, known: readonly KnownStore[]): StoreProblem | undefined {
+  const { id, address, problem, isStarting = false } = store;
+  const witnesses = witnessesOfCopy(store, known);
+  if (witnesses.length === 0 || address === null || isStarting) return problem;
+  if (problem !== undefined) return problem.kind === 'damaged' ? { ...problem, witnesses } : problem;
+  const message =
+    `store ${id} is refused: its data are an older copy, because store ${witnesses[0]} has met it after the copy was ` +
+    'made. If you have its latest directory, move it back and start its machine. Otherwise, the store must be replaced.';
+  return { kind: 'damaged', message, witnesses };
 }
 
 /** The scheduler's Raft group, which is a region of its own. */

@@ -28,7 +28,7 @@ export interface StoreFacts {
    * - `intact`: its machine is stopped, and its disks have been read.
    * - `copied`: like `intact`, but it belongs to another machine, whose directory was copied to this one.
    * - `down`: it does not run or does not answer, and nothing says that its data are lost.
-   * - `lost`: it cannot start, because a folder is missing or damaged. Only its own machine can know that.
+   * - `lost`: it cannot start, because a folder is missing, damaged or an older copy. Other machines learn only of a copy.
    */
   readonly condition: 'running' | 'intact' | 'copied' | 'down' | 'lost' | 'removed';
   /**
@@ -127,10 +127,18 @@ function repair({ stores, scheduler }: Situation, starts: readonly Step[]): Pick
     return { steps: [...starts, ...removals(lost, at), stop, { kind: 'join', at, isHere: true }] };
   }
   if (scheduler === undefined) return { steps: lost.length === 0 ? starts : [...starts, { kind: 'export' }] };
-  const steps = [...starts, ...lost.map((store): Step => ({ kind: 'replace', store }))];
+  const join: Step = { kind: 'join', at: own.id, isHere: false };
+  const lostElsewhere = stores.filter(({ isHere, condition }) => !isHere && condition === 'lost');
+  // A store can be replaced only on its own machine. If no store runs there, the machine must join again.
+  const replaced = [...lost, ...ids(lostElsewhere.filter((store) => machineRuns(store, stores)))];
+  const leaving = ids(lostElsewhere).filter((id) => !replaced.includes(id));
+  const steps = [
+    ...starts,
+    ...replaced.map((store): Step => ({ kind: 'replace', store })),
+    ...(leaving.length === 0 ? [] : [...removals(leaving, own.id), join]),
+  ];
   const gone = starts.flatMap((step) => (step.kind === 'start' ? step.stores : []));
   if (gone.length === 0) return { steps };
-  const join: Step = { kind: 'join', at: own.id, isHere: false };
   return { steps, ifGone: { stores: gone, steps: [...removals(gone, own.id), join] } };
 }
 

@@ -49,7 +49,11 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
         `npx typekv cluster remove-store ${holder} on another machine, then join again. Otherwise, start it with ` +
         'its --directory, or choose another address with --listen or --advertise',
     );
-  const { regionMaxBytes } = agreeOnSettings(options, await new OtherStores(others, security).settings(cluster));
+  const members = new OtherStores(others, security);
+  const running = await members.settings(cluster);
+  const refusal = members.all().find(({ problem }) => problem?.kind === 'blocked')?.problem;
+  if (running.length === 0 && refusal !== undefined) throw new ClusterError(`cannot join the cluster: ${refusal.message}`);
+  const { regionMaxBytes } = agreeOnSettings(options, running);
   if (options.sharedTokenFile !== undefined) await prepareLocalToken(options, network);
   writeClusterFile(directory, {
     ...(isIdentity(cluster.current) && { identity: cluster.current }),

@@ -1,11 +1,10 @@
 import type { ConnectionProblem } from '#cluster/client/connection-problem';
 import { StoreDirectory } from '#cluster/members/store-directory';
-import { SchedulerAccess } from '#server/connect/scheduler-access';
-import { OLD_STORE } from '#server/grpc/check-identity';
 import { askStore } from '#server/grpc/client/ask-store';
 import type { Outcome } from '#server/grpc/grpc-adapters';
 import { INSPECT } from '#server/grpc/serve/inspection-service';
 import type { Security } from '#server/grpc/security';
+import { isTooOld, OLD_STORE } from '#server/grpc/store-version';
 import { StoreState } from '#kit/wire/meta';
 import type { ClusterFile, StoreAddresses } from '#server/directory/cluster-record';
 import { identityOfDirectory } from '#server/directory/folder-identity';
@@ -91,20 +90,9 @@ export class OtherStores {
   async settings(cluster: ClusterIdentity): Promise<ReportedSettings[]> {
     const reported = this.directory.ids().map(async (id) => {
       const inspection = await this.inspect(id, cluster);
-      if (inspection?.settings !== undefined) return [{ id, settings: inspection.settings }];
-      // A store of version 0.11.0 reports no settings. But if it is the scheduler, it can be asked for one of them.
-      return inspection?.scheduler === undefined ? [] : [{ id, settings: { replicas: await this.replicas(cluster) } }];
+      return inspection?.settings === undefined ? [] : [{ id, settings: inspection.settings }];
     });
     return (await Promise.all(reported)).flat();
-  }
-
-  private replicas(cluster: ClusterIdentity): Promise<number | undefined> {
-    const { security } = this;
-    const access = new SchedulerAccess(this.addresses, { cluster, ...(security && { security }) });
-    return access
-      .replicas()
-      .catch(() => undefined)
-      .finally(() => access.close());
   }
 
   /** Fetches the state of a store over gRPC; `undefined` if it does not answer, or a wrong or too old store does. */
@@ -125,8 +113,7 @@ export class OtherStores {
     const answer = 'error' in outcome ? undefined : (outcome.response as RemoteInspection);
     // A new store of this cluster can have the address of a lost one.
     const inspection = answer?.storeId === storeId ? answer : undefined;
-    // Stores report `heard` since version 0.10.0.
-    if (inspection !== undefined && inspection.heard === undefined) {
+    if (inspection !== undefined && isTooOld(inspection)) {
       const message = `store ${storeId} at ${address} is refused: ${OLD_STORE}.`;
       this.found.set(storeId, { process: undefined, problem: { kind: 'blocked', message } });
       return undefined;

@@ -66,7 +66,7 @@ export function problemKind(failure: StoreFailure | undefined): StoreProblem['ki
 
 /** Whether a store has stopped because another one has proved that its folders are an older copy. */
 export function isProvedOld(failure: StoreFailure | undefined): boolean {
-  return failure?.name === 'EntriesLost';
+  return failure?.name === 'EntriesLost' || failure?.name === 'OlderCopy';
 }
 
 /**
@@ -87,7 +87,7 @@ export function checkFolders(storeId: number, directory: string, record: Cluster
 
 const ABOUT_OLD_COPY =
   'With an older copy, a store could vote twice, and acknowledged writes could be lost. If you have its latest ' +
-  'folders, move them back. Otherwise, the store must be replaced. A backup works only if you restore the whole ' +
+  'folders or directory, move them back. Otherwise, the store must be replaced. A backup works only if you restore the whole ' +
   'directories of all machines together.';
 
 function isOwnOldCopy(folder: string, storeId: number, record: ClusterFile): boolean {

@@ -33,6 +33,12 @@ export function witnessesOf(store: AskedStore, known: readonly AskedStore[]): nu
   return witnesses.length > 0 ? witnesses : undefined;
 }
 
+/** The stores that have last met this one on an older copy of its data. None if it runs. */
+export function witnessesOfCopy(store: AskedStore, known: readonly AskedStore[]): number[] {
+  if (store.process !== undefined) return [];
+  return known.filter(({ inspection }) => inspection?.olderCopies?.includes(store.id)).map(({ id }) => id);
+}
+
 export function hasJustReturned(store: AskedStore): boolean {
   return isAnswering(store) && store.inspection!.hasJustReturned === true;
 }

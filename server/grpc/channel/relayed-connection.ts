@@ -69,6 +69,8 @@ export class RelayedConnection {
   readonly attempt: Promise<ConnectionProblem | undefined>;
   /** When a large message has last made progress, in either direction, as a value of `performance.now()`. */
   transferredAt = -Infinity;
+  /** Whether the wanted store has named its version in a response: see `store-version.ts`. */
+  hasNamedVersion = false;
   private grpc: TinyKvClient | undefined;
   private endAttempt!: (problem: ConnectionProblem | undefined) => void;
   private readonly remote: Socket;
@@ -141,7 +143,7 @@ export class RelayedConnection {
       ...CHANNEL_OPTIONS,
       ...limits,
       'grpc.default_authority': address,
-      ...(wanted && { interceptors: [expectIdentity(address, wanted)] }),
+      ...(wanted && { interceptors: [expectIdentity(address, wanted, () => (this.hasNamedVersion = true))] }),
     });
     this.grpc.getChannel().getConnectivityState(true);
     this.followHandshake(this.grpc);

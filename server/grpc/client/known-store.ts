@@ -10,8 +10,11 @@ import type { RelayedConnection, StoreTarget } from '#server/grpc/channel/relaye
 import { callProblem, CLOSED, SILENT } from '#server/grpc/channel/causes';
 import { withTimeout } from '#server/grpc/channel/deadline';
 import { StoreChannel } from '#server/grpc/channel/store-channel';
+import { WRONG_STORE } from '#server/grpc/check-identity';
 import { STORE_SERVICE } from '#server/grpc/client-methods';
 import type { Outcome } from '#server/grpc/grpc-adapters';
+import { INSPECT } from '#server/grpc/serve/inspection-service';
+import { isTooOld, OLD_STORE } from '#server/grpc/store-version';
 import { callWithin } from './ask-store';
 import { type CallError, type CallTimeouts, CommandStream, LATE, replicationMs } from './command-stream';
 
@@ -121,11 +124,19 @@ export class KnownStore {
   }
 }
 
-/** Makes a call without an effect, to find out who answers. Returns an error for a refusal, or for no answer. */
+/**
+ * Makes calls without an effect, to find out who answers. Returns an error for a refusal, for no answer, and for a store
+ * that is too old: it would ignore fields of our requests.
+ */
 async function identityError(connection: RelayedConnection, timeoutMs: number): Promise<CallError | undefined> {
   if (connection.target.wanted === undefined) return undefined;
   const outcome = await callWithin(connection, HealthService.check, { service: '' }, timeoutMs);
-  return 'error' in outcome && outcome.error.code !== status.UNIMPLEMENTED ? outcome.error : undefined;
+  if ('error' in outcome && outcome.error.code !== status.UNIMPLEMENTED) return outcome.error;
+  if (connection.hasNamedVersion) return undefined;
+  if (!connection.isOpen) return notConnected(CLOSED);
+  const inspected = await callWithin(connection, INSPECT, {}, timeoutMs);
+  if ('error' in inspected) return inspected.error.code === status.UNIMPLEMENTED ? undefined : inspected.error;
+  return isTooOld(inspected.response) ? { code: WRONG_STORE, details: OLD_STORE } : undefined;
 }
 
 function timeLeft({ calledAt, timeoutMs, maxMs }: StoreCall): CallTimeouts {

@@ -8,7 +8,7 @@ import { NO_ANSWER } from '#server/grpc/channel/causes';
 import { StoreChannel } from '#server/grpc/channel/store-channel';
 import { RaftStream } from './raft-stream';
 import type { Security } from '#server/grpc/security';
-import type { StoreAddress } from '#server/grpc/store-address';
+import { metadataOf, type Sender, type StoreAddress } from '#server/grpc/store-address';
 import type { ClusterIdentity } from '#cluster/cluster-identity';
 import { sendSnapshot } from './send-snapshot';
 
@@ -18,7 +18,9 @@ export interface TransportOptions {
   /** The cluster whose stores must answer. Default: nothing is checked. */
   readonly cluster?: ClusterIdentity;
   /** This store's id and address, announced to stores that may not know it yet. */
-  readonly sender?: StoreAddress;
+  readonly sender?: Sender;
+  /** Messages to a store are dropped while it returns false. Default: none is. */
+  readonly maySend?: (storeId: number) => boolean;
   /**
    * Called when a stream to a store has ended or could not be opened. `reason` is `undefined` if that store closed the
    * stream because it is shutting down.
@@ -61,12 +63,12 @@ export class GrpcTransport implements Transport {
 
   async sendSnapshot(message: RaftMessage, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const link = this.linkOf(message);
-    if (link !== undefined) return sendSnapshot(link.channel, message, chunks);
+    if (link !== undefined) return sendSnapshot(link.channel, message, chunks, metadataOf(this.options.sender));
     // Read and drop the first chunk, because a generator that has not started does not run its cleanup on `return`.
     const iterator = chunks[Symbol.asyncIterator]();
     await iterator.next();
     await iterator.return?.();
-    throw new Unavailable(`cannot send the snapshot: the address of store ${message.toPeer!.storeId} is not known`);
+    throw new Unavailable(`cannot send the snapshot: store ${message.toPeer!.storeId} is refused, or its address is not known`);
   }
 
   /** Closes all connections. Later calls throw `Stopped`. */
@@ -78,6 +80,7 @@ export class GrpcTransport implements Transport {
   private linkOf({ toPeer }: RaftMessage): Link | undefined {
     if (toPeer === undefined) throw new TypeKVError('InvalidArgument', 'the message has no receiver: set toPeer');
     if (this.isClosed) throw new TypeKVError('Stopped', 'the transport was closed');
+    if (this.options.maySend?.(toPeer.storeId) === false) return undefined;
     return this.links.get(toPeer.storeId) ?? this.connect(toPeer.storeId);
   }
 

@@ -8,7 +8,7 @@ import { asBuffer } from '#server/grpc/grpc-adapters';
 import { callProblem, CLOSED, NO_ANSWER } from '#server/grpc/channel/causes';
 import type { RelayedConnection } from '#server/grpc/channel/relayed-connection';
 import type { StoreChannel } from '#server/grpc/channel/store-channel';
-import { metadataOf, type StoreAddress } from '#server/grpc/store-address';
+import { metadataOf, type Sender } from '#server/grpc/store-address';
 import { takeBatch } from '#server/grpc/batch-writer';
 
 /**
@@ -61,7 +61,7 @@ export class RaftStream {
    */
   constructor(
     private readonly channel: StoreChannel,
-    private readonly sender?: StoreAddress,
+    private readonly sender?: Sender,
     private readonly lost: (reason: string | undefined) => void = () => undefined,
   ) {}
 

@@ -1,4 +1,4 @@
-import type { ClientWritableStream } from '@grpc/grpc-js';
+import { type ClientWritableStream, Metadata } from '@grpc/grpc-js';
 import type { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import { EMPTY_BYTES } from '#kit/bytes';
 import { TypeKVError } from '#kit/errors';
@@ -31,16 +31,17 @@ export async function sendSnapshot(
   channel: StoreChannel,
   message: RaftMessage,
   chunks: AsyncIterable<Uint8Array>,
+  headers: Metadata = new Metadata(),
 ): Promise<void> {
   let transfer: Transfer | undefined;
   try {
     // The transfer begins inside the loop, so that the iterator is closed even if the store is down.
     for await (const chunk of chunks) {
       checkSize(chunk);
-      transfer ??= await Transfer.begin(channel, message);
+      transfer ??= await Transfer.begin(channel, message, headers);
       await transfer.writeData(chunk);
     }
-    transfer ??= await Transfer.begin(channel, message);
+    transfer ??= await Transfer.begin(channel, message, headers);
     await transfer.write({ message: undefined, data: EMPTY_BYTES });
     await transfer.finish();
   } catch (error) {
@@ -55,15 +56,15 @@ class Transfer {
   private isFinished = false;
   private pieceBytes = FIRST_PIECE_BYTES;
 
-  static async begin(channel: StoreChannel, message: RaftMessage): Promise<Transfer> {
+  static async begin(channel: StoreChannel, message: RaftMessage, headers: Metadata): Promise<Transfer> {
     const connection = await channel.connectWithin(CONNECT_TIMEOUT_MS);
     if (connection?.isOpen !== true) throw new Unavailable('cannot send the snapshot: the store is down');
-    const transfer = new Transfer(connection.client);
+    const transfer = new Transfer(connection.client, headers);
     await transfer.write({ message, data: EMPTY_BYTES });
     return transfer;
   }
 
-  private constructor(client: TinyKvClient) {
+  private constructor(client: TinyKvClient, headers: Metadata) {
     let end: (error: Error | null) => void;
     this.answered = new Promise((resolve, reject) => {
       end = (error) =>
@@ -72,7 +73,7 @@ class Transfer {
           : reject(new Unavailable(error?.message ?? 'the receiver ended the stream of the snapshot'));
     });
     this.answered.catch(() => undefined);
-    this.call = client.snapshot((error) => end(error));
+    this.call = client.snapshot(headers, (error) => end(error));
     this.call.on('error', () => undefined);
   }
 

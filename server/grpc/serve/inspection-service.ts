@@ -12,6 +12,9 @@ export const INSPECT: MethodDefinition<object, object> = {
   responseDeserialize: decode,
 };
 
+/** A meeting of two stores, also as JSON: see `server/store-process/meetings.ts`. */
+export const MEET: MethodDefinition<object, object> = { ...INSPECT, path: '/typekv.Inspection/Meet' };
+
 /** @param inspect returns the state of the store */
 export function addInspection(server: Server, inspect: () => Promise<object>): void {
   server.addService({ inspect: INSPECT }, { inspect: unaryHandler('inspect', inspect) });

@@ -5,6 +5,7 @@ import {
   type ServerDuplexStream,
   type ServerReadableStream,
   type ServiceDefinition,
+  type StatusObject,
 } from '@grpc/grpc-js';
 import type { MemberCalls, SchedulerCalls } from '#cluster/services/scheduler-methods';
 import type { Caller } from '#cluster/services/caller';
@@ -20,9 +21,18 @@ import { clientMethods, STORE_SERVICE } from '#server/grpc/client-methods';
 import { BATCH_COMMANDS_MAX, decodeRequest } from '#server/grpc/decode-request';
 import { MAX_MESSAGE_BYTES } from '#server/grpc/limits';
 import { addSchedulerService } from '#server/grpc/scheduler-service';
-import type { FrameOffers } from '#server/grpc/frames/frame-offers';
+import type { FrameOffers, ServedCall } from '#server/grpc/frames/frame-offers';
 import { CommandServer } from './serve-commands';
-import { senderIn, type StoreAddress } from '#server/grpc/store-address';
+import { MEET } from './inspection-service';
+import { runIn, senderIn, type StoreAddress } from '#server/grpc/store-address';
+import { unaryHandler } from '#server/grpc/unary-handler';
+
+/** Why the Raft messages of another store are not accepted. */
+export interface StreamRefusal {
+  readonly reason: string;
+  /** Whether the sender should try again soon. */
+  readonly isTemporary?: boolean;
+}
 
 export interface StoreHandlers {
   /** Handles requests of clients. */
@@ -31,6 +41,14 @@ export interface StoreHandlers {
    * Receives a batch of Raft messages from another store. A snapshot arrives alone, with all its data. Must not throw.
    */
   readonly receive: (messages: readonly RaftMessage[]) => void;
+  /**
+   * Decides about the sender of a stream or a snapshot, before any of its messages is received. Must not reject.
+   * Default: all are accepted.
+   * @param storeId 0 if the sender does not say who it is
+   */
+  readonly admit?: (storeId: number, run: string | undefined, caller: string) => Promise<StreamRefusal | undefined>;
+  /** Answers `MEET`. */
+  readonly meet?: (request: object) => Promise<object>;
   /** Called for each chunk of a snapshot, with its size. */
   readonly receivesSnapshot?: (bytes: number) => void;
   /** Called when another store opens a stream of Raft messages and announces its address. */
@@ -78,13 +96,17 @@ export class StoreService {
       raft: (call: ServerReadableStream<RaftMessage, Done>, done: sendUnaryData<Done>) =>
         this.takeMessages(call, done, (message) => [message]),
       batchRaft: (call: ServerReadableStream<BatchRaftMessage, Done>, done: sendUnaryData<Done>) =>
-        this.offerForMessages(
+        this.takeMessages(
           call,
-          this.takeMessages(call, done, ({ messages }) => messages),
+          done,
+          ({ messages }) => messages,
+          (end) => this.offerForMessages(call, end),
         ),
       snapshot: (call: ServerReadableStream<SnapshotChunk, Done>, done: sendUnaryData<Done>) =>
         this.takeSnapshot(call, done),
     });
+    const { meet } = this.handlers;
+    if (meet !== undefined) server.addService({ meet: MEET }, { meet: unaryHandler('meet', meet) });
     if (this.handlers.scheduler !== undefined) addSchedulerService(server, this.handlers.scheduler, this.offers);
   }
 
@@ -118,34 +140,38 @@ export class StoreService {
     this.offers.offer(call, (frames) => {
       frames.on('close', endCall);
       call.once('cancelled', () => frames.destroy());
-      return (payload) => this.receive(BatchRaftMessage.decode(payload).messages);
+      return (payload) => this.handlers.receive(BatchRaftMessage.decode(payload).messages);
     });
   }
 
-  /** @returns a function that ends the stream */
+  /** @param admitted called with a function that ends the stream, when the stream begins to be read */
   private takeMessages<Part>(
     call: ServerReadableStream<Part, Done>,
     done: sendUnaryData<Done>,
     messagesOf: (part: Part) => readonly RaftMessage[],
-  ): () => void {
+    admitted?: (end: () => void) => void,
+  ): void {
     const sender = senderIn(call.metadata);
     if (sender !== undefined) this.handlers.hear?.(sender);
+    let refusal: Partial<StatusObject> | undefined;
     const end = onceEnded(call, (answer) => {
       this.open.delete(end);
       if (sender !== undefined) this.handlers.streamEnded?.(sender);
-      if (answer) done(null, Done.create());
+      if (answer) done(refusal ?? null, Done.create());
     });
     this.open.add(end);
-    call.on('data', (part: Part) => this.receive(messagesOf(part)));
-    return end;
+    void this.refusalOf(call, sender?.storeId).then((found) => {
+      refusal = found;
+      if (refusal !== undefined || !this.open.has(end)) return end();
+      call.on('data', (part: Part) => this.handlers.receive(messagesOf(part)));
+      admitted?.(end);
+    });
   }
 
-  /**
-   * A store of 0.10.0 sends some pre-votes as votes with a flag. If they counted, a term could get two leaders. We
-   * cannot refuse such a store instead, because its streams have the same headers as those of 0.11.0.
-   */
-  private receive(messages: readonly RaftMessage[]): void {
-    this.handlers.receive(messages.filter(({ preVote }) => preVote !== true));
+  private async refusalOf(call: ServedCall, storeId = 0): Promise<Partial<StatusObject> | undefined> {
+    const refusal = await this.handlers.admit?.(storeId, runIn(call.metadata), call.getPeer());
+    if (refusal === undefined) return undefined;
+    return { code: refusal.isTemporary === true ? status.UNAVAILABLE : status.PERMISSION_DENIED, details: refusal.reason };
   }
 
   private takeSnapshot(call: ServerReadableStream<SnapshotChunk, Done>, done: sendUnaryData<Done>): void {
@@ -157,8 +183,11 @@ export class StoreService {
       const message = snapshot.finish();
       if (message === undefined)
         return done({ code: status.ABORTED, details: 'the stream ended before the snapshot was complete' });
-      this.handlers.receive([message]);
-      done(null, Done.create());
+      // A store of 0.12.0 names itself only in the message.
+      void this.refusalOf(call, message.fromPeer?.storeId).then((refusal) => {
+        if (refusal === undefined) this.handlers.receive([message]);
+        done(refusal ?? null, Done.create());
+      });
     });
   }
 }
