@@ -45,8 +45,8 @@ function describeContradiction(status: ClusterStatus): string[] {
   const names = nameStores(witnesses);
   return [
     `There is no progress on ${names}. If the older copy has run while that part of the cluster was down, the other ` +
-      'stores lack writes that were acknowledged before, and the logs contradict each other. Waiting does not help then.',
-    'Stop all machines, and choose which writes to keep. Run npx typekv cluster recover, without --with:',
+      'stores lack writes that were acknowledged before, and the logs contradict each other.',
+    'If the network and the disks work, stop all machines, and choose which writes to keep. Run npx typekv cluster recover, without --with:',
     `- on the machine of ${names}, to keep the writes from before the copy was restored;`,
     '- or on the machine of another store, to keep the writes since then.',
     'If recover lists lost keys, undo it, and add the directories of more machines of the same side with --with.',

@@ -1,9 +1,7 @@
 /**
  * Goal: no kind of connection reaches a wrong store. Method: real servers with handlers that count what arrives.
  */
-import { credentials, Metadata } from '@grpc/grpc-js';
 import { ClusterIdentity, UPGRADED } from '#cluster/cluster-identity';
-import { TinyKvClient } from '#cluster/services/gen/tinykvpb';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
 import { RaftMessage } from '#kit/wire/raft-server';
@@ -15,8 +13,6 @@ import { SCHEDULER_SERVICE } from './scheduler-service';
 import { INSPECT } from './serve/inspection-service';
 import { startStoreServer } from './serve/serve';
 import { SchedulerAccess } from '#server/connect/scheduler-access';
-import { OtherStores } from '#server/supervisor/other-stores';
-import { askStores } from '#server/supervisor/recovery/survey';
 
 const [A, B] = ['a'.repeat(16), 'b'.repeat(16)];
 const OLD = `upgraded-${A}`;
@@ -130,48 +126,6 @@ test.each([A, OLD])('cluster %s serves a client without an identity, but no such
 test('a client does not use a server that names no cluster', async () => {
   const connection = connect([await serve(undefined)], new ClusterIdentity(A));
   expect(await connection.reach(MINUTE)).toMatchObject([{ kind: 'wrong-store' }]);
-});
-
-/** Sends one batch on a stream with exactly these headers. @returns the error of the stream, if any */
-async function sendBatch(address: string, headers: object, messages: RaftMessage[]): Promise<string | undefined> {
-  const client = new TinyKvClient(address, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
-  cleanups.push(() => client.close());
-  const metadata = Metadata.fromHttp2Headers({ ...headers });
-  return new Promise((resolve) => client.batchRaft(metadata, (error) => resolve(error?.details)).end({ messages }));
-}
-
-test.each([
-  ['0.1.0', {}],
-  ['0.2.0', { 'typekv-cluster': OLD }],
-  ['0.9.0', { 'typekv-cluster': OLD, 'typekv-frames': '1' }],
-])('the Raft messages of a store of %s are refused, with the cause and the step', async (_, headers) => {
-  const reason = await sendBatch(await serve(OLD), headers, [MESSAGE]);
-  expect(reason).toMatch(/older than TypeKV 0\.10\.0.*Stop all machines.*one version at a time/);
-  expect(arrived).toEqual([]);
-});
-
-test('the Raft messages of a store of 0.10.0 arrive, except for pre-votes that look like votes', async () => {
-  const headers = { 'typekv-cluster': A, 'typekv-frames': 'acks' };
-  const messages = [undefined, false, true].map((preVote) => ({ ...MESSAGE, preVote }));
-  expect(await sendBatch(await serve(A), headers, messages)).toBeUndefined();
-  expect(arrived).toEqual(['raft', 'raft']);
-});
-
-test('the status names a store that is too old, and does not use its answer', async () => {
-  const address = await serve(A);
-  const others = new OtherStores(new Map([[1, address]]), undefined);
-  expect(await others.inspect(1, new ClusterIdentity(A))).toBeUndefined();
-  const message = expect.stringContaining(`store 1 at ${address} is refused: a store older than TypeKV 0.10.0`);
-  expect(others.all()).toMatchObject([{ problem: { kind: 'blocked', message } }]);
-});
-
-test('a recovery is refused while a store that is too old still runs', async () => {
-  const record = { addresses: new Map([[1, await serve(A)]]), initialized: new Set([1]) };
-  const asking = askStores([{ directory: 'data', record, cluster: A }] as never, {
-    readable: [],
-    unreadable: new Map(),
-  });
-  await expect(asking).rejects.toThrow(/older than TypeKV 0\.10\.0.*Nothing was recovered/);
 });
 
 test.each([

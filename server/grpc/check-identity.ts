@@ -73,7 +73,11 @@ export function requireIdentity(
  * An interceptor for a connection to `address`. It names the wanted store in each call, and checks who answers.
  * @param namedVersion called for each response that names the store's version
  */
-export function expectIdentity(address: string, { cluster, storeId }: StoreOfCluster, namedVersion: () => void): Interceptor {
+export function expectIdentity(
+  address: string,
+  { cluster, storeId }: StoreOfCluster,
+  namedVersion: () => void,
+): Interceptor {
   if (storeId !== undefined) cluster.knows(storeId);
   return (options, nextCall) => {
     const call = nextCall(options);

@@ -52,7 +52,8 @@ export async function joinCluster(at: string, options: JoinOptions): Promise<voi
   const members = new OtherStores(others, security);
   const running = await members.settings(cluster);
   const refusal = members.all().find(({ problem }) => problem?.kind === 'blocked')?.problem;
-  if (running.length === 0 && refusal !== undefined) throw new ClusterError(`cannot join the cluster: ${refusal.message}`);
+  if (running.length === 0 && refusal !== undefined)
+    throw new ClusterError(`cannot join the cluster: ${refusal.message}`);
   const { regionMaxBytes } = agreeOnSettings(options, running);
   if (options.sharedTokenFile !== undefined) await prepareLocalToken(options, network);
   writeClusterFile(directory, {

@@ -216,6 +216,71 @@ describe('three machines with one store each', () => {
   });
 });
 
+describe('three machines, of which one is restored from a copy', () => {
+  withCluster(1, ['b', 'c']);
+
+  function restore(machine: string): void {
+    rmSync(join(home, machine), { recursive: true });
+    cpSync(join(home, 'saved', machine), join(home, machine), { recursive: true });
+  }
+
+  /** Repeats `cluster status` until it prints the text. */
+  function statusWith(machine: string, wanted: string): Promise<string> {
+    const look = async () => {
+      const { text } = await type(machine, 'cluster status');
+      return text.includes(wanted) ? { result: text } : { what: `"${wanted}" in:\n${text}` };
+    };
+    return waitUntil(look, { patienceMs: 120_000 });
+  }
+
+  /** The machines a and c acknowledge a write while b is stopped. Then they stop, and c goes back in time. */
+  async function forgetWrite(): Promise<void> {
+    await stop('b');
+    await valueOn('a', 'paid');
+    await stop('a', 'c');
+    restore('c');
+  }
+
+  test('a machine that has met its later start refuses it, and the advice brings back the write and all replicas', async () => {
+    await start('a', 'b', 'c');
+    await forgetWrite();
+    const starting = type('b', START);
+    await statusWith('b', 'Start the machine of store 1 ');
+    expect((await type('c', START)).text).toContain('its data are an older copy');
+    expect(await statusWith('b', 'is refused: its data are an older copy')).toContain('Start the machine of store 1 ');
+
+    await Promise.all([starting, start('a')]);
+    expect(await valueOn('a')).toBe('paid');
+    const advice = await statusWith('a', 'so the cluster can continue');
+    expect(await follow('a', advice)).toEqual(['remove-store']);
+    const [, command] = /new directory: npx typekv (.*)/.exec(advice)!;
+    await succeed('d', `${command} --detach --solution reference --listen 127.0.0.4:${await freePorts(1)}`);
+    await untilReplicated('a', 3);
+  });
+
+  test('if the copy has run before its only witness returns, it stops, and a recovery there has the write', async () => {
+    await start('a', 'c');
+    await forgetWrite();
+    await start('b', 'c');
+    expect(await valueOn('b', 'later')).toBe('later');
+    const starting = type('a', START);
+    const advice = await statusWith('a', 'on the machine of store 1, to keep the writes from before');
+    expect(advice).not.toContain('remove-store');
+
+    await stop(...machines());
+    await starting;
+    for (const [machine, value] of [
+      ['a', 'paid'],
+      ['b', 'later'],
+    ] as const) {
+      await succeedWithConsent(machine, 'cluster recover');
+      await start(machine);
+      expect(await valueOn(machine)).toBe(value);
+      await stop(machine);
+    }
+  });
+});
+
 describe('four machines with a replica each', () => {
   withCluster(1, ['b', 'c', 'd'], 4);
 

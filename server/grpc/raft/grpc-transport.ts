@@ -68,7 +68,9 @@ export class GrpcTransport implements Transport {
     const iterator = chunks[Symbol.asyncIterator]();
     await iterator.next();
     await iterator.return?.();
-    throw new Unavailable(`cannot send the snapshot: store ${message.toPeer!.storeId} is refused, or its address is not known`);
+    throw new Unavailable(
+      `cannot send the snapshot: store ${message.toPeer!.storeId} is refused, or its address is not known`,
+    );
   }
 
   /** Closes all connections. Later calls throw `Stopped`. */

@@ -171,7 +171,10 @@ export class StoreService {
   private async refusalOf(call: ServedCall, storeId = 0): Promise<Partial<StatusObject> | undefined> {
     const refusal = await this.handlers.admit?.(storeId, runIn(call.metadata), call.getPeer());
     if (refusal === undefined) return undefined;
-    return { code: refusal.isTemporary === true ? status.UNAVAILABLE : status.PERMISSION_DENIED, details: refusal.reason };
+    return {
+      code: refusal.isTemporary === true ? status.UNAVAILABLE : status.PERMISSION_DENIED,
+      details: refusal.reason,
+    };
   }
 
   private takeSnapshot(call: ServerReadableStream<SnapshotChunk, Done>, done: sendUnaryData<Done>): void {
