@@ -12,6 +12,7 @@ import { TransactionClient } from '#cluster/client/transactions/transaction-clie
 import { ClusterIdentity } from '#cluster/cluster-identity';
 import { GrpcConnection } from '#server/grpc/client/grpc-connection';
 import { GrpcTransport } from '#server/grpc/raft/grpc-transport';
+import { startStoreServer } from '#server/grpc/serve/serve';
 import { wholeRegion } from '#cluster/keys/whole-region';
 import { requireModule } from '#harness/testing/require-module';
 import { bytesOf } from '#kit/bytes';
@@ -116,9 +117,16 @@ test('the transaction client works over gRPC', async () => {
 
 test('a store stops testifying that another one runs as soon as the stream from that one has ended', async () => {
   const heard = async () => (await store.inspect()).heard;
+  // The store calls back before it accepts a message. This one answers as a store of 0.12.0.
+  const server = await startStoreServer({
+    listen: '127.0.0.1:0',
+    identity: { cluster: new ClusterIdentity(identity), storeId: 2 },
+    inspect: async () => ({ settings: {} }),
+    handlers: { calls: { rawPut: () => Promise.reject(new Error('not called')) }, receive: () => undefined },
+  });
   const other = new GrpcTransport(new Map([[1, address]]), {
     cluster: new ClusterIdentity(identity),
-    sender: { storeId: 2, address },
+    sender: { storeId: 2, address: server.address },
   });
   other.send(RaftMessage.create({ regionId: 99, fromPeer: { id: 2, storeId: 2 }, toPeer: { id: 1, storeId: 1 } }));
   for (let attempt = 0; attempt < 2_000 && (await heard())?.length === 0; attempt++) await sleep(10);
@@ -129,4 +137,5 @@ test('a store stops testifying that another one runs as soon as the stream from 
   for (let attempt = 0; attempt < 500 && (await heard())?.length === 1; attempt++) await sleep(10);
   expect(await heard()).toEqual([]);
   clock.mockRestore();
+  await server.stop();
 });
