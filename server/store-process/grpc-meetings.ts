@@ -17,6 +17,9 @@ import { type Greeting, Meetings, type MeetingsEnvironment, type Reply } from '.
 /** A copy of a running store lacks a mark after this time, in milliseconds. Each meeting costs a few synced writes. */
 const MEETING_INTERVAL_MS = 30_000;
 
+/** The timeout of a meeting, in milliseconds. It is long, because the other store writes to its disk before it answers. */
+const MEETING_MS = 10_000;
+
 /** How long a store that stops waits for its last meetings, in milliseconds. */
 const LAST_MEETING_MS = 1_000;
 
@@ -87,11 +90,12 @@ export class GrpcMeetings {
     const { signal } = this.stopping;
     if (signal.aborted) return 'silent';
     const target = { address, security, wanted: { cluster, storeId } };
-    const met = await askStore(target, MEET, greeting, ASK_TIMEOUT_MS, signal);
+    const timeoutMs = greeting.own === undefined ? ASK_TIMEOUT_MS : MEETING_MS;
+    const met = await askStore(target, MEET, greeting, timeoutMs, signal);
     if ('response' in met) return met.response as Greeting;
     // This kind of problem includes a method that the store does not know.
     if (met.error.kind !== 'address') return 'silent';
-    const inspected = await askStore(target, INSPECT, {}, ASK_TIMEOUT_MS, signal);
+    const inspected = await askStore(target, INSPECT, {}, timeoutMs, signal);
     // The store may have been upgraded between the two calls.
     if ('error' in inspected || 'version' in inspected.response) return 'silent';
     return isTooOld(inspected.response) ? 'too old' : '0.12.0';

@@ -134,16 +134,22 @@ export class Meetings {
     }
     const known = history.markOf(storeId);
     try {
-      if (request.isOlderCopy === true) await history.metOlderCopy(storeId);
-      else if (own !== undefined && own.run === known?.run) await history.met(storeId, own);
-      // This run has not shown yet that it has the mark which we know.
-      else if (own !== undefined) void this.meet({ storeId, address });
-      const mark = own === undefined || !this.isMember ? undefined : await history.newMark();
+      const givesMark = own !== undefined && this.isMember;
+      const [mark] = await Promise.all([givesMark ? history.newMark() : undefined, this.record(request)]);
       return { ...self, own: mark, yours: known, stores: stores.entries() };
     } catch (error) {
       this.fail(error);
       throw error;
     }
+  }
+
+  private async record({ storeId, address, own, isOlderCopy }: Greeting): Promise<void> {
+    const { history } = this.environment;
+    if (isOlderCopy === true) return history.metOlderCopy(storeId);
+    if (own === undefined) return;
+    if (own.run === history.markOf(storeId)?.run) return history.met(storeId, own);
+    // This run has not shown yet that it has the mark which we know. So we call back.
+    void this.meet({ storeId, address });
   }
 
   private async exchangeMarks(store: StoreAddress): Promise<Reply> {
