@@ -3,9 +3,9 @@
  * its version in the headers of its calls and responses, and in its inspection. Only a store of 0.12.0 or older names
  * none, and 0.12.0 is the first that reports its settings.
  */
-import { version } from '../../package.json';
 
-export const VERSION: string = version;
+/** That of `package.json`, which this folder must not read. A test keeps the two equal. */
+export const VERSION = '0.13.0';
 
 export const VERSION_HEADER = 'typekv-version';
 

@@ -39,10 +39,6 @@ export interface RaftMessage {
   committed?:
     | CommittedEntry
     | undefined;
-  /** Only stores of 0.10.0 set it. If true, the message looks like a vote or a vote request, but is none, and must be dropped. */
-  preVote?:
-    | boolean
-    | undefined;
   /** In the response to a heartbeat: it did not wait for the disk. So it says nothing about the appends before the heartbeat. */
   early?:
     | boolean
@@ -153,7 +149,6 @@ function createBaseRaftMessage(): RaftMessage {
     endKey: EMPTY_BYTES,
     hibernates: undefined,
     committed: undefined,
-    preVote: undefined,
     early: undefined,
     promises: undefined,
     knownStores: undefined,
@@ -194,9 +189,6 @@ export const RaftMessage: MessageFns<RaftMessage> = {
     }
     if (message.committed !== undefined) {
       CommittedEntry.encode(message.committed, writer.uint32(82).fork()).join();
-    }
-    if (message.preVote !== undefined) {
-      writer.uint32(88).bool(message.preVote);
     }
     if (message.early !== undefined) {
       writer.uint32(96).bool(message.early);
@@ -303,14 +295,6 @@ export const RaftMessage: MessageFns<RaftMessage> = {
             message.committed = CommittedEntry.decode(reader, reader.uint32());
             continue;
           }
-          case 11: {
-            if (tag !== 88) {
-              break;
-            }
-
-            message.preVote = reader.bool();
-            continue;
-          }
           case 12: {
             if (tag !== 96) {
               break;
@@ -372,7 +356,6 @@ export const RaftMessage: MessageFns<RaftMessage> = {
     message.committed = (object.committed !== undefined && object.committed !== null)
       ? CommittedEntry.fromPartial(object.committed)
       : undefined;
-    message.preVote = object.preVote ?? undefined;
     message.early = object.early ?? undefined;
     message.promises = object.promises ?? undefined;
     message.knownStores = (object.knownStores !== undefined && object.knownStores !== null)
