@@ -25,39 +25,36 @@ export function adviceFor(status: ClusterStatus, options: AdviceOptions = {}): s
   const { directory, stores } = status;
   const { record = readClusterFile(directory), isRunning = true, isDisturbed = false, code } = options;
   if (record === undefined || status.isStopping) return [];
-  const contradiction = describeContradiction(status);
-  if (contradiction.length > 0) return contradiction;
   const diagnosis = diagnose(situationOf(status, record));
   const isUnavailable = healthOf(status).verdict === 'unavailable';
   return [
+    ...describeContradiction(status),
     ...describeDiagnosis(diagnosis, { directory, record, stores, isRunning, isUnavailable, code }),
     ...(isDisturbed || stores.some(({ isStarting }) => isStarting) ? [] : hintsAboutCode(status, record, diagnosis)),
   ];
 }
 
 /**
- * While its witnesses were down, an older copy can have helped to elect a leader that lacks their writes. A witness then
- * cannot follow that leader, because it has committed other entries. No change of members can correct that.
+ * While its witnesses were away, an older copy can have helped to elect a leader that lacks their writes. The replicas
+ * then contradict each other, even if all of them seem to be up. No change of members can correct that.
  */
 function describeContradiction(status: ClusterStatus): string[] {
-  const witnesses = stalledWitnesses(status);
+  const witnesses = absentWitnesses(status);
   if (witnesses.length === 0) return [];
   const names = nameStores(witnesses);
   return [
-    `There is no progress on ${names}. If the older copy has run while that part of the cluster was down, the other ` +
-      'stores lack writes that were acknowledged before, and the logs contradict each other.',
-    'If the network and the disks work, stop all machines, and choose which writes to keep. Run npx typekv cluster recover, without --with:',
-    `- on the machine of ${names}, to keep the writes from before the copy was restored;`,
-    '- or on the machine of another store, to keep the writes since then.',
-    'If recover lists lost keys, undo it, and add the directories of more machines of the same side with --with.',
+    `If the copy has run since it was restored, without ${names}, then the other stores may lack acknowledged writes, ` +
+      'and the replicas may contradict each other.',
+    'In that case, stop all machines now, and run npx typekv cluster recover on one of them:',
+    `- on the machine of ${names}, to save the writes from before the restore;`,
+    '- or on the machine of another store, to save the writes since then.',
+    'If that machine lacks some regions, add directories of the same side with --with, but none of the other side.',
+    'Only if the copy has not run:',
   ];
 }
 
-function stalledWitnesses(status: ClusterStatus): number[] {
-  const conditions = healthOf(status).stores;
-  const present = status.stores.filter(({ state }) => state !== 'tombstone');
-  const witnesses = new Set(present.flatMap(({ problem }) => problem?.witnesses ?? []));
-  return [...witnesses].filter((id) => conditions[id] === 'stalled');
+function absentWitnesses({ stores }: ClusterStatus): number[] {
+  return [...new Set(stores.flatMap(({ problem }) => problem?.missedBy ?? []))];
 }
 
 /** Whether waiting is of no use, because the missing stores are lost. */
@@ -96,7 +93,7 @@ export function describeStalled(status: ClusterStatus): string[] {
     if (groups.length === 0 || !['stalled', 'unreachable', 'leaving'].includes(conditions[id]!)) return [];
     return [`Store ${id} makes no progress in ${groups.join(' and ')}.`];
   });
-  if (lines.length === 0 || stalledWitnesses(status).length > 0) return lines;
+  if (lines.length === 0 || absentWitnesses(status).length > 0) return lines;
   return [
     ...lines,
     'Such a replica is behind its leader, or cut off from it.',

@@ -24,15 +24,27 @@ export interface Mark {
   readonly count: number;
 }
 
+interface MetMark extends Mark {
+  /** In which of its own runs the store has got the mark: the count with which that run has begun. */
+  readonly during: number;
+}
+
+/** A store that has lacked a mark. */
+export interface KnownCopy {
+  readonly storeId: number;
+  /** Whether it may have taken part in the cluster before that was noticed. */
+  readonly mayHaveRun: boolean;
+}
+
 interface Content {
   /** The last mark of each run, oldest first. */
   runs: Mark[];
   /** The count of the last mark of the runs that are forgotten. */
   forgotten: number;
   /** The latest mark of each other store, by its id. */
-  readonly met: Record<number, Mark>;
+  readonly met: Record<number, MetMark>;
   /** The stores that have lacked their mark in `met`, and have not shown it since. */
-  olderCopies: number[];
+  olderCopies: KnownCopy[];
 }
 
 export function isMark(found: unknown): found is Mark {
@@ -44,6 +56,7 @@ export function isMark(found: unknown): found is Mark {
 export class HistoryFile {
   readonly run: string = randomBytes(8).toString('hex');
   private content: Content = emptyContent();
+  private countAtStart = 0;
   /** The last write that was begun or queued. */
   private lastWrite: Promise<void> = Promise.resolve();
   private isWriteQueued = false;
@@ -53,9 +66,10 @@ export class HistoryFile {
   /** Call it first, when the store has locked the folder, so that no other process writes. @throws TypeKVError `DiskError` */
   load(): void {
     this.content = readContent(join(this.folder, NAME));
+    this.countAtStart = this.content.runs.at(-1)?.count ?? 0;
   }
 
-  get olderCopies(): readonly number[] {
+  get olderCopies(): readonly KnownCopy[] {
     return this.content.olderCopies;
   }
 
@@ -76,21 +90,29 @@ export class HistoryFile {
 
   /** The latest mark of another store. `undefined` if the two have never met. */
   markOf(storeId: number): Mark | undefined {
-    return this.content.met[storeId];
+    const mark = this.content.met[storeId];
+    return mark && { run: mark.run, count: mark.count };
+  }
+
+  /** Whether the store has met another one in a run that began after its last meeting with this one. */
+  hasRunWithout(storeId: number): boolean {
+    const { met } = this.content;
+    return Object.values(met).some(({ during }) => during > (met[storeId]?.during ?? -1));
   }
 
   /** Records a mark of a store that is known to have the recorded one. A late message may bring an earlier mark. */
   met(storeId: number, mark: Mark): Promise<void> {
     const { content } = this;
     if (mark.count > (this.markOf(storeId)?.count ?? 0)) {
-      content.met[storeId] = { run: mark.run, count: mark.count };
-      content.olderCopies = content.olderCopies.filter((id) => id !== storeId);
+      content.met[storeId] = { run: mark.run, count: mark.count, during: this.countAtStart };
+      content.olderCopies = content.olderCopies.filter((copy) => copy.storeId !== storeId);
     }
     return this.save();
   }
 
-  metOlderCopy(storeId: number): Promise<void> {
-    this.content.olderCopies = [...new Set([...this.content.olderCopies, storeId])];
+  metOlderCopy(copy: KnownCopy): Promise<void> {
+    const { content } = this;
+    content.olderCopies = [...content.olderCopies.filter(({ storeId }) => storeId !== copy.storeId), copy];
     return this.save();
   }
 
@@ -129,7 +151,8 @@ function readContent(file: string): Content {
   try {
     const content = JSON.parse(readFileSync(file, 'utf8')) as Content;
     const { runs, forgotten, met, olderCopies } = content;
-    if (![...runs, ...Object.values(met)].every(isMark) || ![forgotten, ...olderCopies].every(Number.isSafeInteger))
+    const numbers = [forgotten, ...olderCopies.map(({ storeId }) => storeId)];
+    if (![...runs, ...Object.values(met)].every(isMark) || !numbers.every(Number.isSafeInteger))
       throw new Error('it is not the history of a store');
     return content;
   } catch (error) {

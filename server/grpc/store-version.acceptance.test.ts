@@ -10,8 +10,9 @@ import { ClusterIdentity, UPGRADED } from '#cluster/cluster-identity';
 import { StoreDirectory } from '#cluster/members/store-directory';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
+import { StoreState } from '#kit/wire/meta';
 import { RaftMessage } from '#kit/wire/raft-server';
-import { PutStoreRequest, StoreHeartbeatRequest } from '#kit/wire/scheduler';
+import { PutStoreRequest, PutStoreResponse, StoreHeartbeatRequest } from '#kit/wire/scheduler';
 import { HistoryFile } from '#server/directory/history-file';
 import { GrpcMeetings } from '#server/store-process/grpc-meetings';
 import { OtherStores } from '#server/supervisor/other-stores';
@@ -113,6 +114,15 @@ test('the scheduler neither registers a store of 0.11.0, nor takes its heartbeat
   const calls = (await meetingsWith(address)).refusingOldStores({} as SchedulerCalls);
   await expect(calls.putStore(PutStoreRequest.create({ store: { id: 1, address } }))).rejects.toThrow(REFUSAL);
   await expect(calls.storeHeartbeat(StoreHeartbeatRequest.create({ stats: { storeId: 1 } }))).rejects.toThrow(REFUSAL);
+});
+
+test('a store of 0.11.0 can be removed', async () => {
+  const address = await serveRelease('0.11.0');
+  const response = PutStoreResponse.create();
+  const scheduler = { putStore: async () => response } as Partial<SchedulerCalls> as SchedulerCalls;
+  const calls = (await meetingsWith(address)).refusingOldStores(scheduler);
+  const store = { id: 1, address, state: StoreState.Tombstone };
+  expect(await calls.putStore(PutStoreRequest.create({ store }))).toBe(response);
 });
 
 test('a client sends no request to a store of 0.11.0', async () => {

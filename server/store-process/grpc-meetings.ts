@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterIdentity } from '#cluster/cluster-identity';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { Unavailable } from '#kit/unavailable';
+import { StoreState } from '#kit/wire/meta';
 import { withTimeout } from '#server/grpc/channel/deadline';
 import { ASK_TIMEOUT_MS, askStore } from '#server/grpc/client/ask-store';
 import type { Security } from '#server/grpc/security';
@@ -63,9 +64,12 @@ export class GrpcMeetings {
       if (this.meetings.isTooOld(storeId)) throw new Unavailable(`store ${storeId} is refused: ${OLD_STORE}`);
     };
     const putStore: SchedulerCalls['putStore'] = async (request) => {
-      const { id = 0, address = '' } = request.store ?? {};
-      if (id !== this.options.self.storeId) await this.awaitAnswer({ storeId: id, address });
-      check(id);
+      const { store } = request;
+      // The other states remove a store, which must work for every one.
+      if (store?.state === StoreState.Up && store.id !== this.options.self.storeId) {
+        await this.awaitAnswer({ storeId: store.id, address: store.address });
+        check(store.id);
+      }
       return calls.putStore(request);
     };
     const storeHeartbeat: SchedulerCalls['storeHeartbeat'] = async (request) => {

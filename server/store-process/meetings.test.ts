@@ -87,7 +87,7 @@ test('a copy from before the last start is refused by a store that has restarted
   await restart(2);
   await expect(start(3)).rejects.toThrow(isCopy(2));
   await restart(2);
-  expect(store(2).history.olderCopies).toEqual([3]);
+  expect(store(2).history.olderCopies).toEqual([{ storeId: 3, mayHaveRun: false }]);
 });
 
 test('a copy from before the upgrade is refused', async () => {
@@ -119,6 +119,21 @@ test('a copy that has started more often than the latest folder stops when its w
   expect(await refusal(2, 3)).toBe('store 3 is refused: its data are an older copy');
   expect(store(3).failures).toContainEqual(expect.stringContaining(isCopy(2)));
   expect(store(3).meetings.isMember).toBe(false);
+  expect(store(2).history.olderCopies).toEqual([{ storeId: 3, mayHaveRun: false }]);
+});
+
+test('a witness learns that the copy has run with another store, even if it has stopped since', async () => {
+  for (const id of [1, 2, 3]) await start(id);
+  running.delete(2);
+  const restore = backUp(3);
+  await restart(3);
+  running.clear();
+  restore();
+  for (const id of [2, 3]) await start(id);
+  running.clear();
+  await start(1);
+  await expect(start(3)).rejects.toThrow(isCopy(1));
+  expect(store(1).history.olderCopies).toEqual([{ storeId: 3, mayHaveRun: true }]);
 });
 
 test('one witness is enough, even if the copy does not know it, and the latest folder is accepted afterwards', async () => {

@@ -22,6 +22,8 @@ export interface Greeting extends StoreAddress {
   readonly yours?: Mark | undefined;
   /** Whether the sender lacks the mark that the receiver knows. */
   readonly isOlderCopy?: boolean;
+  /** With `isOlderCopy`: see `KnownCopy`. */
+  readonly mayHaveRun?: boolean;
   /** The stores that the sender knows. Only a response has them. */
   readonly stores?: readonly StoreEntry[];
 }
@@ -120,7 +122,8 @@ export class Meetings {
     if (stores.isRemoved(storeId)) return refusal('it was removed from the cluster');
     if (reply === 'too old') return refusal(OLD_STORE);
     if (reply === '0.12.0' && run === undefined) return history.markOf(storeId) && refusal(WENT_BACK);
-    return history.olderCopies.includes(storeId) ? refusal('its data are an older copy') : notYet;
+    const isCopy = history.olderCopies.some((copy) => copy.storeId === storeId);
+    return isCopy ? refusal('its data are an older copy') : notYet;
   }
 
   /** Handles the request of a meeting. @throws TypeKVError `InvalidArgument`, `DiskError` */
@@ -143,9 +146,9 @@ export class Meetings {
     }
   }
 
-  private async record({ storeId, address, own, isOlderCopy }: Greeting): Promise<void> {
+  private async record({ storeId, address, own, isOlderCopy, mayHaveRun }: Greeting): Promise<void> {
     const { history } = this.environment;
-    if (isOlderCopy === true) return history.metOlderCopy(storeId);
+    if (isOlderCopy === true) return history.metOlderCopy({ storeId, mayHaveRun: mayHaveRun === true });
     if (own === undefined) return;
     if (own.run === history.markOf(storeId)?.run) return history.met(storeId, own);
     // This run has not shown yet that it has the mark which we know. So we call back.
@@ -172,9 +175,9 @@ export class Meetings {
 
   /** A copy tells its witness, so that the status on other machines can say why it does not run. @throws OlderCopy */
   private async giveUp(witness: StoreAddress): Promise<never> {
-    const { self, greet } = this.environment;
+    const { self, history, greet } = this.environment;
     this.isMember = false;
-    await greet(witness, { ...self, isOlderCopy: true });
+    await greet(witness, { ...self, isOlderCopy: true, mayHaveRun: history.hasRunWithout(witness.storeId) });
     throw new OlderCopy(witness.storeId);
   }
 

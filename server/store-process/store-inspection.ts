@@ -4,6 +4,7 @@ import { toHex } from '#kit/bytes';
 import { confVerOf } from '#kit/store/region';
 import { areVoters, isJoint, roleOf } from '#kit/store/roles';
 import { PeerRole, type Region, type Store as StoreRecord } from '#kit/wire/meta';
+import type { KnownCopy } from '#server/directory/history-file';
 import type { CertificatePeriod } from '#server/grpc/certificate-period';
 import type { EngineName } from '#server/leveldb/files/format-file';
 
@@ -42,7 +43,7 @@ export interface StoreInspection {
   readonly version?: string;
   readonly settings?: SharedSettings | undefined;
   /** The stores that it has last met on an older copy of their data. */
-  readonly olderCopies?: readonly number[];
+  readonly olderCopies?: readonly KnownCopy[];
   readonly metrics: StoreMetrics;
 }
 

@@ -90,8 +90,11 @@ export interface StoreProblem {
    */
   readonly kind: 'missing' | 'damaged' | 'blocked' | 'crashed' | 'stuck' | 'displaced';
   readonly message: string;
-  /** Present only if the store's data are an older copy: the stores that have met it after the copy was made. */
-  readonly witnesses?: readonly number[];
+  /**
+   * Present only if the store's data are an older copy that may have run before it was refused: the stores that were
+   * away then, and that may have writes which the others lack.
+   */
+  readonly missedBy?: readonly number[];
 }
 
 export interface RegionStatus {
@@ -229,11 +232,13 @@ function problemOf(store: KnownStore, known: readonly KnownStore[]): StoreProble
   const { id, address, problem, isStarting = false } = store;
   const witnesses = witnessesOfCopy(store, known);
   if (witnesses.length === 0 || address === null || isStarting) return problem;
-  if (problem !== undefined) return problem.kind === 'damaged' ? { ...problem, witnesses } : problem;
+  const away = witnesses.filter(({ mayHaveRun }) => mayHaveRun).map((witness) => witness.id);
+  const harm = away.length === 0 ? {} : { missedBy: away };
+  if (problem !== undefined) return problem.kind === 'damaged' ? { ...problem, ...harm } : problem;
   const message =
-    `store ${id} is refused: its data are an older copy, because store ${witnesses[0]} has met it after the copy was ` +
+    `store ${id} is refused: its data are an older copy, because store ${witnesses[0]!.id} has met it after the copy was ` +
     'made. If you have its latest directory, move it back and start its machine. Otherwise, the store must be replaced.';
-  return { kind: 'damaged', message, witnesses };
+  return { kind: 'damaged', message, ...harm };
 }
 
 /** The scheduler's Raft group, which is a region of its own. */

@@ -34,9 +34,15 @@ export function witnessesOf(store: AskedStore, known: readonly AskedStore[]): nu
 }
 
 /** The stores that have last met this one on an older copy of its data. None if it runs. */
-export function witnessesOfCopy(store: AskedStore, known: readonly AskedStore[]): number[] {
+export function witnessesOfCopy(
+  store: AskedStore,
+  known: readonly AskedStore[],
+): { id: number; mayHaveRun: boolean }[] {
   if (store.process !== undefined) return [];
-  return known.filter(({ inspection }) => inspection?.olderCopies?.includes(store.id)).map(({ id }) => id);
+  return known.flatMap(({ id, inspection }) => {
+    const copy = inspection?.olderCopies?.find(({ storeId }) => storeId === store.id);
+    return copy === undefined ? [] : [{ id, mayHaveRun: copy.mayHaveRun }];
+  });
 }
 
 export function hasJustReturned(store: AskedStore): boolean {

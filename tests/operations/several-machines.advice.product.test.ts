@@ -252,6 +252,7 @@ describe('three machines, of which one is restored from a copy', () => {
     await Promise.all([starting, start('a')]);
     expect(await valueOn('a')).toBe('paid');
     const advice = await statusWith('a', 'so the cluster can continue');
+    expect(advice).not.toContain('recover');
     expect(await follow('a', advice)).toEqual(['remove-store']);
     const [, command] = /new directory: npx typekv (.*)/.exec(advice)!;
     await succeed('d', `${command} --detach --solution reference --listen 127.0.0.4:${await freePorts(1)}`);
@@ -262,22 +263,16 @@ describe('three machines, of which one is restored from a copy', () => {
     await start('a', 'c');
     await forgetWrite();
     await start('b', 'c');
-    expect(await valueOn('b', 'later')).toBe('later');
+    expect(await valueOn('b')).toBe('old');
     const starting = type('a', START);
-    const advice = await statusWith('a', 'on the machine of store 1, to keep the writes from before');
-    expect(advice).not.toContain('remove-store');
+    const advice = await statusWith('a', 'on the machine of store 1, to save the writes from before');
+    const [, command] = /stop all machines now, and run npx typekv (.*) on one of them/.exec(advice)!;
 
     await stop(...machines());
     await starting;
-    for (const [machine, value] of [
-      ['a', 'paid'],
-      ['b', 'later'],
-    ] as const) {
-      await succeedWithConsent(machine, 'cluster recover');
-      await start(machine);
-      expect(await valueOn(machine)).toBe(value);
-      await stop(machine);
-    }
+    await succeedWithConsent('a', command!);
+    await start('a');
+    expect(await valueOn('a')).toBe('paid');
   });
 });
 
