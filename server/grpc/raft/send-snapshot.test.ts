@@ -14,7 +14,7 @@ afterEach(() => jest.restoreAllMocks());
 async function sizesOfMessages(milliseconds: number): Promise<number[]> {
   const sizes: number[] = [];
   jest.spyOn(performance, 'now').mockImplementation(() => sizes.length * milliseconds);
-  const snapshot = (done: (error: null) => void): unknown =>
+  const snapshot = (_headers: unknown, done: (error: null) => void): unknown =>
     Object.assign(new EventEmitter(), {
       write: ({ data }: SnapshotChunk, written: () => void) => {
         sizes.push(data.length);
