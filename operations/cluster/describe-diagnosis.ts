@@ -119,7 +119,10 @@ function describeDisplaced(place: string): string[] {
 
 function describeJoin(at: string, isHere: boolean, { directory, record, code }: Reader): string {
   if (!isHere)
-    return `To add a store, run on a new or repaired machine, with its own options and a new directory: npx typekv cluster join ${at}`;
+    return (
+      'To add a store, run on a new or repaired machine, with its own options and a new directory: ' +
+      `npx typekv cluster join ${at}`
+    );
   const [storeId, address] = [...record.addresses][0]!;
   const listen = record.network?.listen.get(storeId) ?? address;
   const { ca, cert, key, tokenFile = record.localTokenFile } = record.network?.security ?? {};

@@ -63,7 +63,7 @@ export class HistoryFile {
 
   constructor(private readonly folder: string) {}
 
-  /** Call it first, when the store has locked the folder, so that no other process writes. @throws TypeKVError `DiskError` */
+  /** Call it first, once the store has locked the folder. @throws TypeKVError `DiskError` */
   load(): void {
     this.content = readContent(join(this.folder, NAME));
     this.countAtStart = this.content.runs.at(-1)?.count ?? 0;

@@ -18,7 +18,7 @@ import { type Greeting, Meetings, type MeetingsEnvironment, type Reply } from '.
 /** A copy of a running store lacks a mark after this time, in milliseconds. Each meeting costs a few synced writes. */
 const MEETING_INTERVAL_MS = 30_000;
 
-/** The timeout of a meeting, in milliseconds. It is long, because the other store writes to its disk before it answers. */
+/** The timeout of a meeting, in milliseconds. It is long, because the other store syncs before it answers. */
 const MEETING_MS = 10_000;
 
 /** How long a store that stops waits for its last meetings, in milliseconds. */

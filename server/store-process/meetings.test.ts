@@ -136,7 +136,7 @@ test('a witness learns that the copy has run with another store, even if it has 
   expect(store(1).history.olderCopies).toEqual([{ storeId: 3, mayHaveRun: true }]);
 });
 
-test('one witness is enough, even if the copy does not know it, and the latest folder is accepted afterwards', async () => {
+test('one witness that the copy does not know is enough, and the latest folder is accepted afterwards', async () => {
   await start(3, [2, 3]);
   const restoreCopy = backUp(3);
   await start(1);

@@ -71,7 +71,7 @@ export interface StoreStatus {
   readonly snapshotBytes: number;
   /** The engine of its data. Missing if the store has not answered. */
   readonly engine?: EngineName | undefined;
-  /** Why the store does not run. Only its own machine knows that, unless it is `displaced`, too old, or an older copy. */
+  /** Why the store does not run. Only its own machine knows that, unless it is `displaced`, too old or a copy. */
   readonly problem?: StoreProblem | undefined;
   /** The number of regions that have a replica on the store. */
   readonly regions: number;
@@ -236,8 +236,9 @@ function problemOf(store: KnownStore, known: readonly KnownStore[]): StoreProble
   const harm = away.length === 0 ? {} : { missedBy: away };
   if (problem !== undefined) return problem.kind === 'damaged' ? { ...problem, ...harm } : problem;
   const message =
-    `store ${id} is refused: its data are an older copy, because store ${witnesses[0]!.id} has met it after the copy was ` +
-    'made. If you have its latest directory, move it back and start its machine. Otherwise, the store must be replaced.';
+    `store ${id} is refused: its data are an older copy, because store ${witnesses[0]!.id} has met it after the ` +
+    'copy was made. If you have its latest directory, move it back and start its machine. Otherwise, the store ' +
+    'must be replaced.';
   return { kind: 'damaged', message, ...harm };
 }
 

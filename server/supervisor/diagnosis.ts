@@ -28,7 +28,7 @@ export interface StoreFacts {
    * - `intact`: its machine is stopped, and its disks have been read.
    * - `copied`: like `intact`, but it belongs to another machine, whose directory was copied to this one.
    * - `down`: it does not run or does not answer, and nothing says that its data are lost.
-   * - `lost`: it cannot start, because a folder is missing, damaged or an older copy. Other machines learn only of a copy.
+   * - `lost`: it cannot start, because a folder is missing, damaged or old. Other machines learn only of the last.
    */
   readonly condition: 'running' | 'intact' | 'copied' | 'down' | 'lost' | 'removed';
   /**

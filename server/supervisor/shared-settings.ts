@@ -49,7 +49,7 @@ function sharedKind(raft: RaftKind): SharedSettings['raft'] {
 
 /** The settings that the stores of a directory report. */
 export function settingsOf({ scheduler, addresses, removed }: ClusterFile, raft: RaftKind): SharedSettings {
-  // The directory of a machine that has joined with an earlier release may lack the region size. Its default must not spread.
+  // A machine that has joined with an earlier release may not know the region size. Its default must not spread.
   const hasFounded = scheduler?.founders.some((id) => addresses.has(id) || removed?.has(id)) === true;
   return {
     replicas: scheduler?.replicas,

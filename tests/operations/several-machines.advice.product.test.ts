@@ -241,7 +241,7 @@ describe('three machines, of which one is restored from a copy', () => {
     restore('c');
   }
 
-  test('a machine that has met its later start refuses it, and the advice brings back the write and all replicas', async () => {
+  test('a machine that has met its later start refuses it, and the advice keeps the write', async () => {
     await start('a', 'b', 'c');
     await forgetWrite();
     const starting = type('b', START);
