@@ -57,7 +57,9 @@ describe('a schema in parts', () => {
       entryLine(HEADER, i + 1, { space: 'schema', key: bytesOf(key), value: bytesOf(JSON.stringify(value)) }),
     );
     const text = `${JSON.stringify(HEADER)}\n${lines.join('')}{"entries":${lines.length}}\n`;
-    return Array.fromAsync(new DumpReader().read(Readable.from([bytesOf(text)])), ({ entry }) => entry);
+    const entries: DumpEntry[] = [];
+    for await (const { entry } of new DumpReader().read(Readable.from([bytesOf(text)]))) entries.push(entry);
+    return entries;
   }
 
   test('is read as one entry, without the parts that its head does not name', async () => {

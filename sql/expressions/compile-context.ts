@@ -38,7 +38,7 @@ export interface SessionContext {
   /** The type with which a user variable was set. Missing: the type follows from the value. */
   variableType?(name: string): SqlType | undefined;
   hasMode?(mode: 'ERROR_FOR_DIVISION_BY_ZERO' | 'TIME_ROUND_FRACTIONAL'): boolean;
-  warn?(warning: SqlError): void;
+  warn?(warning: Pick<SqlError, 'code' | 'message'>): void;
 }
 
 /** The effects of expressions on their session. The asynchronous ones throw if the statement is killed. */

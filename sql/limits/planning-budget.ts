@@ -23,9 +23,11 @@ const REMEMBERED_STEPS_MIN = 1_000;
 /** Abandons an attempt of a statement. */
 export class PlanningPaused extends Error {}
 
+type Warning = Pick<SqlError, 'code' | 'message'>;
+
 export interface Folded<Result> {
   readonly result: Result;
-  readonly warnings: readonly SqlError[];
+  readonly warnings: readonly Warning[];
   readonly steps: number;
 }
 
@@ -44,7 +46,7 @@ export class PlanningBudget<Result> implements WorkMeter {
   private folded: Map<object, Folded<Result>> | undefined;
   /** The remembered nodes with large values that no enclosing constant has replaced yet. */
   private readonly large: object[] = [];
-  private readonly warnings: SqlError[] = [];
+  private readonly warnings: Warning[] = [];
   private dependents = 0;
   private isCompiling = false;
 
@@ -124,7 +126,7 @@ export class PlanningBudget<Result> implements WorkMeter {
     this.dependents++;
   }
 
-  noteWarning(warning: SqlError): void {
+  noteWarning(warning: Warning): void {
     if (this.isCompiling) this.warnings.push(warning);
   }
 
