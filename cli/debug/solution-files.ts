@@ -10,6 +10,7 @@ const SQL_NODE_SOURCES = [
   'coprocessor',
   'rows',
   'values',
+  'limits/work.ts',
   'parser/raw-bytes.ts',
   'parser/steps.ts',
   'expressions/json/json-text.ts',

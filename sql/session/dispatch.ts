@@ -163,7 +163,7 @@ function withSelectLimit({ variables }: SessionState, query: QueryNode): QueryNo
 }
 
 function planExplain(planner: Planner, node: QueryNode | WriteNode): PlannedQuery {
-  if (node.kind === 'update' || node.kind === 'delete') return explain(planRowsToChange({ planner }, node).node);
+  if (node.kind === 'update' || node.kind === 'delete') return explain(planRowsToChange(planner, node).node);
   if (node.kind !== 'insert') return explain(planner.plan(node).node);
   return node.query === undefined
     ? planVirtualTable({ columns: ['step', 'table', 'access'], rows: [['insert', node.table.name, null]] })

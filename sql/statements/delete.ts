@@ -9,7 +9,7 @@ import { SeenRows, findRows, planRowsToChange, storedRowOf } from './found-rows'
 import type { StatementContext, WriteResult } from './statement-context';
 
 export async function deleteRows(context: StatementContext, node: DeleteNode): Promise<WriteResult> {
-  const planned = planRowsToChange(context, node);
+  const planned = planRowsToChange(context.planner, node);
   const targets = node.targets.map((target) => {
     const { name } = target;
     const source = findSource(planned.built.sources, target);

@@ -9,6 +9,7 @@ import type { Expression } from '#sql/expressions/expression';
 import type { DeleteNode, UpdateNode } from '#sql/parser/ast';
 import { type BuiltSources, SourceBuilder } from '#sql/planner/build-sources';
 import { planSources } from '#sql/planner/plan-joins';
+import type { Planner } from '#sql/planner/planner';
 import type { QuerySource } from '#sql/planner/query-source';
 import type { StoredRow } from '#kit/sql/row-change';
 import type { Row } from '#kit/sql/value';
@@ -25,11 +26,11 @@ export interface RowsToChange {
 
 type RowChoice = Pick<UpdateNode | DeleteNode, 'source' | 'where' | 'order' | 'limit'>;
 
-export function planRowsToChange({ planner }: Pick<StatementContext, 'planner'>, statement: RowChoice): RowsToChange {
+export function planRowsToChange(planner: Planner, statement: RowChoice): RowsToChange {
   return planner.cachedPlan(statement, () => planRows(planner, statement));
 }
 
-function planRows(planner: StatementContext['planner'], { source, where, order, limit }: RowChoice): RowsToChange {
+function planRows(planner: Planner, { source, where, order, limit }: RowChoice): RowsToChange {
   const built = new SourceBuilder(planner, planner.environment.schema, undefined).build(source);
   const { scope, width } = built;
   const conditions = planner.conditions(where, scope, 'where clause');

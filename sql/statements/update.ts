@@ -28,7 +28,7 @@ interface Target {
 type Update = Required<RowChange>;
 
 export async function update(context: StatementContext, node: UpdateNode): Promise<WriteResult> {
-  const planned = planRowsToChange(context, node);
+  const planned = planRowsToChange(context.planner, node);
   const targets = compileAssignments(context, planned.built, node.assignments);
   for (const { table } of targets) context.tracked.willWrite(table, context.node.current);
   const rows = await findRows(context, planned);

@@ -226,7 +226,7 @@ describe('three machines, of which one is restored from a copy', () => {
 
   /** Repeats `cluster status` until it prints the text. */
   function statusWith(machine: string, wanted: string): Promise<string> {
-    const look = async () => {
+    const look = async (): Promise<{ result: string } | { what: string }> => {
       const { text } = await type(machine, 'cluster status');
       return text.includes(wanted) ? { result: text } : { what: `"${wanted}" in:\n${text}` };
     };

@@ -8,7 +8,9 @@ import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 
 import { EXIT } from '#cli/exit-codes';
+import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { freePorts } from '#server/supervisor/free-ports';
+import { type Pending, waitUntil } from '#server/system/waiting';
 import { SqlClient } from '#sql/protocol/sql-client';
 
 import type { CheckoutProgram } from './checkout-program';
@@ -58,6 +60,8 @@ export async function sampleCluster(typekv: CheckoutProgram, folder: string): Pr
   const kv = (...words: string[]): Promise<string> => typekv.run(['kv', ...words, ...directory, '--timeout', '60']);
   const lines = async (...words: string[]): Promise<string[]> =>
     jsonFields((await typekv.run([...words, ...directory])).match(/.+/g)!.map((line): unknown => JSON.parse(line)));
+  const status = async (): Promise<ClusterStatus> =>
+    JSON.parse(await typekv.run(['cluster', 'status', '--json', ...directory])) as ClusterStatus;
   const basePort = await freePorts(4);
   const sqlPort = basePort + 3;
   try {
@@ -70,16 +74,24 @@ export async function sampleCluster(typekv: CheckoutProgram, folder: string): Pr
     for (const statement of STATEMENTS) await client.query(statement);
     client.close();
     await kv('export', join(folder, 'export.jsonl'));
+    await untilSplit(status);
     const feed = ['changefeed', '--from', '0', '--once', '--resolved'];
     return {
       'kv export': await lines('kv', 'export', '--timeout', '60'),
       changefeed: await lines(...feed),
       'changefeed --table': await lines(...feed, '--table', 'test.orders'),
-      'cluster status --json': jsonFields(JSON.parse(await typekv.run(['cluster', 'status', '--json', ...directory]))),
+      'cluster status --json': jsonFields(await status()),
     };
   } finally {
     await typekv.stop();
   }
+}
+
+/** Regions split in the background, and the tests of the stored data expect more than four. */
+function untilSplit(status: () => Promise<ClusterStatus>): Promise<undefined> {
+  const look = async (): Promise<Pending | { result: undefined }> =>
+    (await status()).regions.length > 4 ? { result: undefined } : { what: 'the regions to split' };
+  return waitUntil(look, { patienceMs: 120_000 });
 }
 
 const RAW_WRITES = [
