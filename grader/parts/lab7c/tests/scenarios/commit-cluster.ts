@@ -1,11 +1,10 @@
-import { valueAt } from '#grader/parts/scenarios/mvcc/region-model';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { SimulatedNode } from '#harness/simulation/simulated-node';
 import { MICROSECONDS_PER_MILLISECOND } from '#harness/simulation/simulation';
 import { textOf } from '#kit/bytes';
 import type { Method } from '#kit/design/transaction-client';
 import { composeTimestamp } from '#kit/timestamp';
-import { type GetRequest, GetResponse } from '#kit/wire/kvrpc';
+import type { GetRequest, GetResponse } from '#kit/wire/kvrpc';
 
 import type { AnyRequest } from './check-request';
 import { CommitLedger } from './ledger';
@@ -28,8 +27,8 @@ export const REGION_NOT_FOUND = { regionError: { message: 'the region was split'
 
 /** An oracle and three stores. Region n is on store n modulo 3. */
 export class CommitCluster {
-  store = new ModelStore();
-  ledger = new CommitLedger(this.store);
+  ledger = new CommitLedger();
+  store = new ModelStore(this.ledger);
   readonly oracle: SimulatedNode<NodeService>;
   readonly stores: readonly SimulatedNode<NodeService>[];
   /** The number of requests of the solution, including those for timestamps. */
@@ -40,8 +39,9 @@ export class CommitCluster {
     this.oracle = context.scheduler<NodeService>(() => Promise.resolve({ tso: this.answering(() => this.issue()) }));
     this.stores = Array.from({ length: STORES }, () => context.store(() => Promise.resolve(this.service())));
     context.describeProgress = () =>
-      [...new Set(this.store.data.locks.map(({ startTimestamp }) => startTimestamp))]
-        .map((start) => this.ledger.tell(this.ledger.transactions.get(start)!))
+      [...this.ledger.transactions.values()]
+        .filter(({ history }) => history.undecided.length > 0)
+        .map((entry) => this.ledger.tell(entry))
         .join('\n');
   }
 
@@ -61,8 +61,8 @@ export class CommitCluster {
 
   /** Empties the stores. No request may be in flight. */
   clear(): void {
-    this.store = new ModelStore();
-    this.ledger = new CommitLedger(this.store);
+    this.ledger = new CommitLedger();
+    this.store = new ModelStore(this.ledger);
   }
 
   private issue(): object {
@@ -75,17 +75,16 @@ export class CommitCluster {
     const execute = (method: Method) =>
       this.answering((request: AnyRequest & Envelope) => {
         if (!this.store.regions.some(({ id }) => id === request.region)) return REGION_NOT_FOUND;
-        const response = this.store[method](request as never, request.region);
-        this.ledger.checkStored(this.ledger.transactions.get((request.startVersion ?? request.lockTs)!)!);
+        const entry = this.ledger.transactions.get((request.startVersion ?? request.lockTs)!)!;
+        const response = this.store[method](entry, request as never, request.region);
+        this.ledger.checkStored(entry);
         return response;
       });
     const methods = ['kvPrewrite', 'kvCommit', 'kvBatchRollback', 'kvCheckTxnStatus', 'kvResolveLock'] as const;
-    const kvGet = ({ key, version }: GetRequest): GetResponse => {
-      const lock = this.store.lockBefore(key, version);
-      if (lock !== undefined) return GetResponse.create({ error: { locked: lock } });
-      this.ledger.noteRead(textOf(key), version);
-      const value = valueAt(this.store.data, key, version);
-      return GetResponse.create({ value, notFound: value === undefined });
+    const kvGet = (request: GetRequest): GetResponse => {
+      const response = this.store.kvGet(request);
+      if (response.error === undefined) this.ledger.noteRead(textOf(request.key), request.version);
+      return response;
     };
     return { kvGet, ...Object.fromEntries(methods.map((method) => [method, execute(method)])) };
   }

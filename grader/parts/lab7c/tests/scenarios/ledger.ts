@@ -3,17 +3,17 @@
  * the request that does the damage. The stores refuse conflicting writes by themselves. Together with whole
  * transactions and repeatable reads, that gives snapshot isolation.
  */
-import { lockOf, writeOf } from '#grader/parts/scenarios/mvcc/region-model';
 import { check } from '#harness/scenario/check';
 import { alwaysUnsafe } from '#harness/verdict/cause';
 import { printBytes, textOf } from '#kit/bytes';
 import type { Outcome, PendingTransaction } from '#kit/design/transaction-client';
 import { printTimestamp } from '#kit/timestamp';
 
-import type { ModelStore } from './model-store';
+import type { TransactionHistory } from './history';
 
 export interface LedgerEntry extends PendingTransaction {
   readonly name: string;
+  readonly history: TransactionHistory;
   outcome?: Outcome;
   /** Whether a `kvCommit` of this transaction has ended as `unknown`, or is still in flight. */
   unansweredCommits: number;
@@ -27,8 +27,6 @@ export class CommitLedger {
   /** The keys whose commit was checked, as `start key`. */
   private readonly checked = new Set<string>();
 
-  constructor(private readonly store: ModelStore) {}
-
   noteRead(key: string, timestamp: bigint): void {
     if (timestamp > (this.reads.get(key) ?? 0n)) this.reads.set(key, timestamp);
   }
@@ -37,7 +35,7 @@ export class CommitLedger {
   checkStored(entry: LedgerEntry): void {
     const at = this.commitTimestampOf(entry);
     if (at === undefined) return;
-    const states = entry.mutations.map(({ key }) => this.stateOf(key, entry));
+    const states = entry.mutations.map(({ key }) => entry.history.stateOf(textOf(key)));
     check(
       states.every((state) => state === 'locked' || state === at),
       'atomicity',
@@ -94,14 +92,14 @@ export class CommitLedger {
       );
   }
 
-  commitTimestampOf({ mutations, startTimestamp }: LedgerEntry): bigint | undefined {
-    return mutations.map(({ key }) => this.store.commitOf(key, startTimestamp)).find((at) => at > 0n);
+  commitTimestampOf({ mutations, history }: LedgerEntry): bigint | undefined {
+    return mutations.map(({ key }) => history.commitOf(textOf(key))).find((at) => at > 0n);
   }
 
   /** Says what the stores have of a transaction. */
   tell(entry: LedgerEntry): string {
     const keys = entry.mutations.map(({ key }) => {
-      const state = this.stateOf(key, entry);
+      const state = entry.history.stateOf(textOf(key));
       return `${printBytes(key)} is ${typeof state === 'bigint' ? `committed at ${printTimestamp(state)}` : state}`;
     });
     return `Transaction ${printTimestamp(entry.startTimestamp)} of ${entry.name}: ${keys.join(', ')}.`;
@@ -109,13 +107,5 @@ export class CommitLedger {
 
   private lastReadOf(key: Uint8Array): bigint {
     return this.reads.get(textOf(key)) ?? 0n;
-  }
-
-  /** @returns the commit timestamp, if the key is committed */
-  private stateOf(key: Uint8Array, { startTimestamp }: LedgerEntry): bigint | 'rolled back' | 'locked' | 'not locked' {
-    const at = this.store.commitOf(key, startTimestamp);
-    if (at > 0n) return at;
-    if (writeOf(this.store.data, key, startTimestamp) !== undefined) return 'rolled back';
-    return lockOf(this.store.data, key)?.startTimestamp === startTimestamp ? 'locked' : 'not locked';
   }
 }

@@ -45,7 +45,7 @@ async function writeUntilCrash(
   keys: readonly string[],
   draws: Draws,
 ): Promise<void> {
-  const { store, ledger } = cases.cluster;
+  const { ledger } = cases.cluster;
   const [crash, target, locksMin] = [draws.oneOf(CRASHES), draws.between(1, 8), draws.between(1, keys.length)];
   const begun = await session.begin();
   const start = begun.startTimestamp;
@@ -53,7 +53,7 @@ async function writeUntilCrash(
     const entry = ledger.transactions.get(start);
     return entry !== undefined && ledger.commitTimestampOf(entry) !== undefined;
   };
-  const hasLocks = (): boolean => store.data.locks.filter((lock) => lock.startTimestamp === start).length >= locksMin;
+  const hasLocks = (): boolean => (ledger.transactions.get(start)?.history.undecided.length ?? 0) >= locksMin;
   const once =
     (isDue: () => boolean): Fates =>
     () =>
