@@ -19,8 +19,8 @@ const tests = readTestCode(parts);
 const HONEST = ['reference', temporarySecondSolution(), RELEASED_FILES.of('second').restoreForTests()];
 const MODELS = [
   'grader/parts/lab3c/tests/move-checks.ts',
-  'grader/parts/scenarios/mvcc/region-model.ts',
-  'grader/parts/lab4c/tests/recovery-model.ts',
+  'grader/parts/scenarios/transactions/request-rules.ts',
+  'grader/parts/scenarios/transactions/write-rules.ts',
   'grader/parts/lab4b/contracts/prewrite.ts',
 ];
 

@@ -1,8 +1,8 @@
 /**
- * Goal: the reading functions are correct after any history. Method: run random transactions on a model of the region,
- * with commits, rollbacks and locks, and write the model's records to the disk. Then call each function for each key,
- * at timestamps before, between and after these transactions. `expectReads` compares each result with that of the
- * model, whose rules are in `scenarios/mvcc/region-model.ts`.
+ * Goal: the reading functions are correct after any history. Method: draw the records of random transactions,
+ * with commits, rollbacks and locks, and write them to the disk. Then call each function for each key,
+ * at timestamps before, between and after these transactions. `expectReads` compares each result with these
+ * records.
  */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/parts/scenarios/draws';
@@ -10,30 +10,27 @@ import { CLUSTER_INPUTS } from '#grader/parts/scenarios/settings';
 import { percolator } from '#grader/parts/scenarios/references';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { purpose } from '#harness/simulation/choices/choices';
-import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
+import { EMPTY_BYTES, bytesOf, equalBytes } from '#kit/bytes';
 import { MAX_TIMESTAMP } from '#kit/mvcc/keys';
 import { WriteKind } from '#kit/mvcc/write';
 import { describeBatch } from '#kit/store/describe-record';
-import { Op, PrewriteRequest } from '#kit/wire/kvrpc';
 import { MvccRegion } from '#grader/parts/scenarios/mvcc/mvcc-region';
 import { lockedBy, removedValue, rolledBack, storedValue, unlocked } from '#grader/parts/scenarios/mvcc/records';
 import {
   EMPTY_REGION,
   type RegionModel,
   changesBetween,
-  commit,
   difference,
   lockOf,
-  prewrite,
   recordsOf,
-  rollback,
-  valueAt,
+  union,
   writeOf,
   writesOf,
 } from '#grader/parts/scenarios/mvcc/region-model';
 import { DATA_SETTINGS, RunData, UNFINISHED_TRANSACTIONS } from '#grader/parts/scenarios/mvcc/settings';
 import { unfinishedTransactions } from '#grader/parts/scenarios/mvcc/unfinished-transactions';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
+import { mustPass } from '#grader/parts/scenarios/transactions/prewrite-errors';
 import { printEnds } from '#kit/print-ends';
 
 import { expectBatch } from './expect-batch';
@@ -42,7 +39,7 @@ import { ScriptedTransaction } from './scripted-transaction';
 const HISTORY = purpose('random histories');
 const TRANSACTIONS = 30;
 const READERS = 12;
-const OP_WEIGHTS = { Put: 3, Del: 1, Lock: 1 };
+const KIND_WEIGHTS = { Put: 3, Delete: 1, Lock: 1 };
 /** Fewer transactions than this stay open after a step of the history. */
 const OPEN_BOUND = 4;
 
@@ -217,6 +214,21 @@ async function expectReadsOf(scripted: ScriptedTransaction, model: RegionModel, 
   await scripted.expectMostRecentWrite(key, writesOf(model, key)[0]);
 }
 
+/** The value of the newest version up to `timestamp`. */
+function valueAt(region: RegionModel, key: Uint8Array, timestamp: bigint): Uint8Array | undefined {
+  const changes = writesOf(region, key).filter(({ kind }) => kind === WriteKind.Put || kind === WriteKind.Delete);
+  const visible = changes.find(({ commitTimestamp }) => commitTimestamp <= timestamp);
+  if (visible?.kind !== WriteKind.Put) return undefined;
+  return region.values.find((stored) => equalBytes(stored.key, key) && stored.startTimestamp === visible.startTimestamp)
+    ?.value;
+}
+
+/** A transaction that has not ended. It has locked all of its keys, or none. */
+interface OpenTransaction {
+  readonly items: RegionModel;
+  readonly rollbacks: RegionModel['writes'];
+}
+
 /** The region after one step of a history, and the newest timestamp at that time. */
 interface Stage {
   readonly model: RegionModel;
@@ -237,31 +249,47 @@ function randomRegion(
   const stages: Stage[] = [];
   let model = EMPTY_REGION;
   let now = base;
-  const open: { keys: Uint8Array[]; startTimestamp: bigint }[] = [];
+  const open: OpenTransaction[] = [];
   const endOne = (): void => {
-    const [{ keys, startTimestamp }] = open.splice(draws.below(open.length), 1) as [(typeof open)[number]];
-    const committed = commit(model, { keys, startVersion: startTimestamp, commitVersion: (now += data.step) });
-    if (committed === undefined || draws.oneIn(4)) for (const key of keys) model = rollback(model, key, startTimestamp);
-    else model = committed;
+    const { items, rollbacks } = open.splice(draws.below(open.length), 1)[0]!;
+    now += data.step;
+    if (items.locks.length === 0 || draws.oneIn(4)) {
+      model = union(difference(model, items), { writes: rollbacks });
+    } else {
+      const writes = items.locks.map(({ key, kind, startTimestamp }) => ({
+        key,
+        kind,
+        startTimestamp,
+        commitTimestamp: now,
+      }));
+      model = union(difference(model, { ...items, values: [] }), { writes });
+    }
     stages.push({ model, now });
   };
   for (const i of steps) {
     const keys = draws.some(allKeys, draws.between(1, 3));
     const startTimestamp = (now += data.step);
-    const mutations = keys.map((key) => ({
+    const drawn = keys.map((key) => ({
       key,
-      op: Op[draws.weighted(OP_WEIGHTS)],
+      kind: WriteKind[draws.weighted(KIND_WEIGHTS)],
       value: i % 4 === 3 ? EMPTY_BYTES : data.value(`v${i}`),
     }));
-    const request = PrewriteRequest.create({
-      mutations,
-      primaryLock: keys[0]!,
-      startVersion: startTimestamp,
-      lockTtl: data.ttlMs(),
-    });
-    model = prewrite(model, request).region;
+    const ttlMs = data.ttlMs();
+    const locks = drawn.map(({ key, kind }) => ({ key, primary: keys[0]!, startTimestamp, ttlMs, kind }));
+    const values = drawn.flatMap(({ key, kind, value }) =>
+      kind === WriteKind.Put ? { key, startTimestamp, value } : [],
+    );
+    const rollbacks = keys.map((key) => ({
+      key,
+      kind: WriteKind.Rollback,
+      startTimestamp,
+      commitTimestamp: startTimestamp,
+    }));
+    const areFree = keys.every((key) => mustPass(model, key, startTimestamp));
+    const items = areFree ? { locks, writes: [], values } : EMPTY_REGION;
+    if (areFree) model = union(model, items);
     stages.push({ model, now });
-    open.push({ keys, startTimestamp });
+    open.push({ items, rollbacks });
     while (open.length > draws.below(OPEN_BOUND)) endOne();
   }
   return { model, end: now + 2n * data.step, stages };

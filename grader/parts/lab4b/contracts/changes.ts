@@ -3,13 +3,15 @@ import { type Breach, blame } from '#grader/diagnosis/contracts/breach';
 import type { Call, Clause, Values } from '#grader/diagnosis/contracts/contract';
 import { showStoredKey, showStoredValue } from '#grader/parts/lab4a/contracts/mvcc';
 import { checkReads } from '#grader/parts/lab4a/contracts/observed-reads';
-import { showRow } from '#grader/parts/lab4a/contracts/show-comparison';
+import { showRow, showSafely } from '#grader/parts/lab4a/contracts/show-comparison';
 import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
 import { lockIn, recordsIn } from '#grader/parts/lab4a/contracts/stored-keys';
 import { isGarbage } from '#grader/parts/scenarios/mvcc/compare-records';
 import { printResponses, sameResponse } from '#grader/parts/scenarios/transactions/compare-responses';
+import { type EntryCheck, type WriteRule, isExcused } from '#grader/parts/scenarios/transactions/write-rules';
 import { equalValues } from '#harness/checkers/difference';
 import type { Overlooked } from '#harness/verdict/detail';
+import { keyId } from '#kit/bytes';
 import type { WriteBatch, WriteOperation } from '#kit/engine';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { decodeUserKey, lockKey, versionKey } from '#kit/mvcc/keys';
@@ -41,8 +43,12 @@ const KEEPS_BATCH: Clause = {
   hint: 'A request calls this function for several keys. Who else has added to the batch?',
 };
 
-/** An entry that must exist afterwards, or must not exist, and the clause that says so. */
-export type Promised = readonly [clause: Clause, result: WriteOperation];
+/** The verdict on an entry that must exist afterwards, or must not exist, and the clause that says so. */
+export type Promised = readonly [clause: Clause, verdict: EntryCheck];
+
+export function underClauses(checks: readonly EntryCheck[], clauses: Partial<Record<WriteRule, Clause>>): Promised[] {
+  return checks.map((check) => [clauses[check.rule]!, check]);
+}
 
 /** What a transaction has on a key: its lock, its record, or neither. */
 export interface Progress {
@@ -84,30 +90,37 @@ export interface Change {
   given(): string;
 }
 
-/** @param othersStay is broken if the batch changes an entry that is not promised */
+type Entry = Pick<WriteOperation, 'cf' | 'key'>;
+
+/**
+ * @param checkPromises gets the data after the batch
+ * @param othersStay is broken if the batch changes an entry that is not promised
+ */
 export function findWrongChange(
   { tree, batch, overlooked, given }: Change,
-  promised: readonly Promised[],
+  checkPromises: (after: MemTree) => readonly Promised[],
   othersStay: Clause,
 ): Breach | undefined {
-  const [expected, yours] = [tree.apply(promised.map(([, result]) => result)), tree.apply(batch)];
-  const isSame = (one: MemTree, other: MemTree, { cf, key }: WriteOperation): boolean =>
+  const yours = tree.apply(batch);
+  const promised = checkPromises(yours);
+  const idOf = ({ cf, key }: Entry): string => `${cf} ${keyId(key)}`;
+  const promisedIds = new Set(promised.map(([, check]) => idOf(check)));
+  const isSame = (one: MemTree, other: MemTree, { cf, key }: Entry): boolean =>
     equalValues(one.shared(cf, key), other.shared(cf, key));
-  const all = [...promised, ...batch.map((operation): Promised => [othersStay, operation])];
-  const isOverlooked = (entry: WriteOperation): boolean =>
+  const isOverlooked = (entry: Entry): boolean =>
     entry.cf === 'default' &&
     overlooked.includes('garbage') &&
-    !isSame(expected, yours, entry) &&
-    isGarbage(entry.key, [expected, yours]);
-  const [clause, wrong] = all.find(([, entry]) => !isSame(expected, yours, entry) && !isOverlooked(entry)) ?? [];
-  if (clause !== undefined && wrong !== undefined) {
+    !isSame(tree, yours, entry) &&
+    isGarbage(entry.key, [tree, yours]);
+  const checks = promised.filter(([, check]) => !isExcused(check, yours, overlooked));
+  const others = batch.filter((entry) => !promisedIds.has(idOf(entry)) && !isOverlooked(entry));
+  const broken = checks.find(([, check]) => !check.isRight);
+  const wrong = broken?.[1] ?? others.find((entry) => !isSame(tree, yours, entry));
+  if (wrong !== undefined) {
     const userKey = decodeUserKey(wrong.key);
-    const rows = all.flatMap(([, entry]): [string, Values[string]][] => {
-      if (!isOfKey(entry, lockKey(userKey)) || isOverlooked(entry)) return [];
-      const row = [expected, yours, tree].map((data) => data.shared(entry.cf, entry.key));
-      const show = (bytes: Uint8Array): string => showStoredValue(entry.cf, bytes);
-      return [[showStoredKey(entry.cf, entry.key), showRow([row[0], row[1], row[2]], show)]];
-    });
+    const entries = [...checks.map(([, check]) => check), ...others].filter((each) => isOfKey(each, lockKey(userKey)));
+    const rows = entries.map((entry) => [showStoredKey(entry.cf, entry.key), showEntry(entry, tree, yours)] as const);
+    const clause = broken?.[0] ?? othersStay;
     return { clause, given: `${given()} ${describeKey(tree, userKey)}`, values: Object.fromEntries(rows) };
   }
   if (overlooked.includes('needless writes')) return undefined;
@@ -122,7 +135,17 @@ export function findWrongChange(
   );
 }
 
-function isOfKey({ key }: WriteOperation, encoded: Uint8Array): boolean {
+/** An entry without a verdict must be as it was before. */
+function showEntry(entry: Entry | EntryCheck, before: MemTree, yours: MemTree): Values[string] {
+  const { cf, key } = entry;
+  const show = (bytes: Uint8Array): string => showStoredValue(cf, bytes);
+  const old = before.shared(cf, key);
+  if (!('print' in entry)) return showRow([old, yours.shared(cf, key), old], show);
+  const [expected, found] = entry.print().map((text) => (text === 'nothing' ? undefined : text));
+  return [expected, found, showSafely(old, show)];
+}
+
+function isOfKey({ key }: Entry, encoded: Uint8Array): boolean {
   // This runs for many pairs of operations of a batch, and `every` of a typed array is several times slower.
   for (let i = 0; i < encoded.length; i++) if (encoded[i] !== key[i]) return false;
   return true;

@@ -1,8 +1,9 @@
 import type { Breach } from '#grader/diagnosis/contracts/breach';
 import type { Clause, Contracts } from '#grader/diagnosis/contracts/contract';
 import { showList } from '#grader/diagnosis/contracts/values';
-import { committed, unlocked } from '#grader/parts/scenarios/mvcc/records';
 import { ABORT, SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
+import { checkCommitted } from '#grader/parts/scenarios/transactions/write-rules';
+import type { MemTree } from '#kit/engines/mem-tree';
 import { printTimestamp } from '#kit/timestamp';
 import type { CommitRequest, CommitResponse } from '#kit/wire/kvrpc';
 import type * as Commit from '#labs/lab4b/commit';
@@ -17,6 +18,7 @@ import {
   findWrongError,
   isCommitted,
   progressOn,
+  underClauses,
 } from './changes';
 import { checkRequest } from './requests';
 
@@ -94,19 +96,19 @@ function judgeCommit(
   if (failing !== undefined)
     return (
       findWrongError(change, failing.key, ABORTS, [ABORT, response]) ??
-      findWrongChange(change, [], FAILS_WITHOUT_WRITES)
+      findWrongChange(change, () => [], FAILS_WITHOUT_WRITES)
     );
-  const promised = progress.flatMap((each) => promisedByCommit(each, commitVersion));
+  const promised = (after: MemTree): Promised[] => progress.flatMap((each) => checkCommit(after, each, commitVersion));
   return (
     findWrongError(change, progress.find(isCommitted)?.key ?? keys[0], SUCCEEDS, [SUCCESS, response]) ??
     findWrongChange(change, promised, OTHERS_STAY)
   );
 }
 
-export function promisedByCommit({ key, lock }: Progress, commitTimestamp: bigint): Promised[] {
+export function checkCommit(after: MemTree, { key, lock }: Progress, commitTimestamp: bigint): Promised[] {
   if (lock === undefined) return [];
-  return [
-    [RECORDS_COMMIT, committed(key, lock.kind, lock.startTimestamp, commitTimestamp)],
-    [UNLOCKS, unlocked(key)],
-  ];
+  return underClauses(checkCommitted(after, key, lock, commitTimestamp), {
+    record: RECORDS_COMMIT,
+    'no lock': UNLOCKS,
+  });
 }

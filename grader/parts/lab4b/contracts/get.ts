@@ -1,19 +1,10 @@
 import { type Clause, type Contracts, underCourseRule } from '#grader/diagnosis/contracts/contract';
 import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
-import { lockIn, valueIn } from '#grader/parts/lab4a/contracts/stored-keys';
 import { StoredKey } from '#grader/parts/scenarios/mvcc/stored-key';
-import {
-  errorFields,
-  printResponses,
-  sameFields,
-  sameResponse,
-} from '#grader/parts/scenarios/transactions/compare-responses';
-import { EMPTY_BYTES } from '#kit/bytes';
-import type { MemTree } from '#kit/engines/mem-tree';
-import { locked } from '#kit/mvcc/key-errors';
+import { type Read, isStopped, namesLock, objectToGet } from '#grader/parts/scenarios/transactions/read-rules';
 import { printEnds } from '#kit/print-ends';
 import { printTimestamp } from '#kit/timestamp';
-import type { GetResponse, KeyError } from '#kit/wire/kvrpc';
+import type { KeyError } from '#kit/wire/kvrpc';
 import type * as Get from '#labs/lab4b/get';
 
 import { checkRequest } from './requests';
@@ -35,9 +26,9 @@ export const DESCRIBES_LOCK: Clause = {
   hint: 'The client needs these fields to resolve the lock. How does your error differ from `locked(key, lock)`?',
 };
 
-/** Whether both errors report a lock, and their fields differ. */
-export function misdescribesLock(expected: KeyError | undefined, yours: KeyError | undefined): boolean {
-  return Boolean(expected?.locked && yours?.locked) && !sameFields(expected!, yours!, errorFields);
+/** Whether the error reports the lock that stops the read, but with wrong fields. */
+export function misdescribesLock(read: Read, yours: KeyError | undefined): boolean {
+  return isStopped(read) && Boolean(yours?.locked) && !namesLock(read, yours);
 }
 
 export const IGNORES_LATER_LOCK: Clause = {
@@ -57,14 +48,6 @@ const RETURNS_VALUE: Clause = {
   hint: 'At which timestamp does the request read? How does the response tell a missing key from an empty value?',
 };
 
-/** What a read of one key sees. */
-export function readIn(tree: MemTree, key: Uint8Array, version: bigint): GetResponse {
-  const lock = lockIn(tree, key);
-  const error = lock !== undefined && lock.startTimestamp <= version ? locked(key, lock) : undefined;
-  const value = error === undefined ? valueIn(tree, key, version) : EMPTY_BYTES;
-  return { error, value: value ?? EMPTY_BYTES, notFound: value === undefined };
-}
-
 export const GET: Contracts<typeof Get> = {
   kvGet(call, store, { key, version }) {
     const given = (): string => `It reads ${printEnds(key)} at ${printTimestamp(version)}.`;
@@ -73,16 +56,17 @@ export const GET: Contracts<typeof Get> = {
       maySkipStore: false,
       closesIterators: false,
       judge({ response, data: { tree } }) {
-        const expected = readIn(tree, key, version);
-        if (sameResponse('kvGet', expected, response, call.overlooked)) return undefined;
+        const read = { tree, key, version };
+        const objection = objectToGet(read, response, call.overlooked);
+        if (objection === undefined) return undefined;
         const passesLock = new StoredKey(tree, key).hasShortcut(version) && !response?.error;
-        const reportsLock = misdescribesLock(expected.error, response?.error)
+        const reportsLock = misdescribesLock(read, response?.error)
           ? DESCRIBES_LOCK
           : underCourseRule(REPORTS_LOCK, 'everyLockStops', passesLock);
         return {
-          clause: expected.error ? reportsLock : response?.error ? IGNORES_LATER_LOCK : RETURNS_VALUE,
+          clause: isStopped(read) ? reportsLock : response?.error ? IGNORES_LATER_LOCK : RETURNS_VALUE,
           given: `${given()} ${describeKey(tree, key)}`,
-          values: { response: printResponses('kvGet', expected, response) },
+          values: { response: objection },
         };
       },
     });

@@ -1,28 +1,28 @@
 import type { Breach } from '#grader/diagnosis/contracts/breach';
 import { type Clause, type Contracts, underCourseRule } from '#grader/diagnosis/contracts/contract';
-import { showItems, showSafely } from '#grader/parts/lab4a/contracts/show-comparison';
+import { showSafely } from '#grader/parts/lab4a/contracts/show-comparison';
 import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
 import { showList } from '#grader/diagnosis/contracts/values';
-import { lockedBy, storedValue } from '#grader/parts/scenarios/mvcc/records';
-import { type RegionModel, modelOfKey, obstacleOf, withLocks } from '#grader/parts/scenarios/mvcc/region-model';
+import { hasLock, modelOfKey } from '#grader/parts/scenarios/mvcc/region-model';
+import { describeAnswer, describeError } from '#grader/parts/scenarios/transactions/describe-responses';
 import {
-  comparedFields,
-  errorFields,
-  printResponses,
-  sameFields,
-  sameResponse,
-} from '#grader/parts/scenarios/transactions/compare-responses';
-import { describeError } from '#grader/parts/scenarios/transactions/describe-responses';
-import { allowedErrors, missedErrors, prewriteErrors } from '#grader/parts/scenarios/transactions/prewrite-errors';
+  describeObstacle,
+  hasAllowedErrors,
+  hasCause,
+  mayPass,
+  mustPass,
+  printErrorApart,
+} from '#grader/parts/scenarios/transactions/prewrite-errors';
+import { checkPrewritten } from '#grader/parts/scenarios/transactions/write-rules';
 import { equalValues } from '#harness/checkers/difference';
 import { keyId } from '#kit/bytes';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { WriteKind } from '#kit/mvcc/write';
 import { printTimestamp } from '#kit/timestamp';
-import type { KeyError, Mutation, PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
+import type { KeyError, PrewriteRequest, PrewriteResponse } from '#kit/wire/kvrpc';
 import type * as Prewrite from '#labs/lab4b/prewrite';
 
-import { type Change, FAILS_WITHOUT_WRITES, type Promised, findWrongChange } from './changes';
+import { type Change, FAILS_WITHOUT_WRITES, type Promised, findWrongChange, underClauses } from './changes';
 import { checkRequest } from './requests';
 
 const REFUSES_LOCKED: Clause = {
@@ -98,78 +98,77 @@ export const PREWRITE: Contracts<typeof Prewrite> = {
       closesIterators: false,
       judge({ response, batch, data: { tree } }) {
         const change = { tree, batch, overlooked: call.overlooked, given };
-        const regionOf = (key: Uint8Array): RegionModel => modelOfKey(tree, key);
-        const errors =
-          allowedErrors(regionOf, request, response, call.overlooked) ??
-          missedErrors(regionOf, request, response) ??
-          prewriteErrors(regionOf, request);
-        const promised = request.mutations.flatMap((mutation) => promisedBy(tree, request, mutation));
-        return (
-          findWrongErrors(change, request, errors, response) ??
-          (errors.length > 0
-            ? findWrongChange(change, [], FAILS_WITHOUT_WRITES)
-            : findWrongChange(change, promised, OTHERS_STAY))
-        );
+        if (!hasAllowedErrors((key) => modelOfKey(tree, key), request, response, call.overlooked))
+          return explainErrors(change, request, response);
+        if (response.errors.length > 0) return findWrongChange(change, () => [], FAILS_WITHOUT_WRITES);
+        return findWrongChange(change, (after) => checkMutations(tree, after, request), OTHERS_STAY);
       },
     });
   },
 };
 
-/** Asks the model of the tests what one mutation writes if the prewrite succeeds. */
-function promisedBy(tree: MemTree, request: PrewriteRequest, mutation: Mutation): Promised[] {
-  const { key } = mutation;
-  const before = modelOfKey(tree, key);
-  const { locks, values } = withLocks(before, { ...request, mutations: [mutation] });
-  return [
-    ...locks.slice(before.locks.length).map((lock): Promised => [LOCKS, lockedBy(key, request.startVersion, lock)]),
-    ...values.map(({ value }): Promised => [STORES_VALUES, storedValue(key, value, request.startVersion)]),
-  ];
+function checkMutations(before: MemTree, after: MemTree, request: PrewriteRequest): Promised[] {
+  const due = request.mutations.filter(({ key }) => !hasLock(modelOfKey(before, key), key, request.startVersion));
+  const checks = due.flatMap((mutation) => checkPrewritten(after, request, mutation));
+  return underClauses(checks, { lock: LOCKS, value: STORES_VALUES });
 }
 
-function findWrongErrors(
-  { tree, overlooked, given }: Change,
-  { mutations, startVersion }: PrewriteRequest,
-  errors: readonly KeyError[],
-  response: PrewriteResponse,
-): Breach | undefined {
-  if (sameResponse('kvPrewrite', { errors }, response, overlooked)) return undefined;
+/** Finds one key or one error that refutes a response which the page does not allow. */
+function explainErrors(change: Change, request: PrewriteRequest, response: PrewriteResponse): Breach {
+  const { tree, overlooked, given } = change;
   const yours = response?.errors;
-  if (!Array.isArray(yours))
-    return {
-      clause: REPORTS_RIGHT_ERRORS,
-      given: given(),
-      values: { response: printResponses('kvPrewrite', { errors }, response) },
-    };
-  const keys = mutations.map((mutation) => mutation.key);
+  if (!Array.isArray(yours)) {
+    const values = { response: ['a list of errors', describeAnswer('kvPrewrite', response)] } as const;
+    return { clause: REPORTS_RIGHT_ERRORS, given: given(), values };
+  }
+  if (yours.length === 0) return explainSuccess(change, request);
+
+  const { mutations, startVersion: start } = request;
+  const keys = mutations.map(({ key }) => key);
+  const failing = keys.filter((key) => !mustPass(modelOfKey(tree, key), key, start));
   const keyOf = (error: KeyError | undefined): Uint8Array | undefined =>
     keys.find((each) => equalValues(each, (error?.locked ?? error?.conflict)?.key));
-  const isExpected = (error: KeyError): boolean =>
-    errors.some((each) => sameFields(each, error, comparedFields(overlooked)));
+  const hasAnyCause = (error: KeyError): boolean =>
+    failing.some((key) => hasCause(modelOfKey(tree, key), key, start, error, overlooked));
+  const breach = (clause: Clause, key: Uint8Array | undefined, i: number, expected: string | undefined): Breach => {
+    const found = showSafely(yours[i], describeError);
+    const isAlike = key !== undefined && found !== undefined && found === expected;
+    const row = isAlike
+      ? printErrorApart(modelOfKey(tree, key), key, yours[i]!, [found, found])
+      : ([expected, found] as const);
+    const about = key === undefined ? given() : `${given()} ${describeKey(tree, key)}`;
+    return { clause, given: about, values: { [`errors[${i}]`]: row } };
+  };
 
-  // The list may be shorter than the expected one, so an error for a key that passes is wrong at any position.
   for (const [i, error] of yours.entries()) {
     const key = keyOf(error);
-    if (key === undefined || obstacleOf(modelOfKey(tree, key), key, startVersion) || isExpected(error)) continue;
-    const values = { [`errors[${i}]`]: ['no error for this key', showSafely(error, describeError)] } as const;
-    return { clause: REPORTS_NO_MORE, given: `${given()} ${describeKey(tree, key)}`, values };
+    if (key !== undefined && !failing.includes(key) && !hasAnyCause(error))
+      return breach(REPORTS_NO_MORE, key, i, 'no error for this key');
   }
 
-  const rows = Array.from({ length: Math.max(errors.length, yours.length) }, (_, i) =>
-    showItems(errors[i], yours[i], errorFields, describeError),
-  );
-  const first = rows.findIndex((_, i) => !sameFields(errors[i]!, yours[i]!, comparedFields(overlooked)));
-  const key = keyOf(yours.length > errors.length ? yours[first] : errors[first]) ?? keys[0];
-  const own = key && modelOfKey(tree, key).writes.find(({ startTimestamp }) => startTimestamp === startVersion);
-  const isLate = yours.length === 0 && own !== undefined && own.kind !== WriteKind.Rollback;
-  return {
-    clause: underCourseRule(clauseFor(errors, yours), 'latePrewriteFails', isLate),
-    given: key === undefined ? given() : `${given()} ${describeKey(tree, key)}`,
-    values: Object.fromEntries(rows.map((row, i) => [`errors[${i}]`, row])),
-  };
+  // If each error has a cause, one cause is reported twice.
+  const causeless = yours.findIndex((error) => !hasAnyCause(error));
+  const named = Array.from(yours, keyOf);
+  const repeated = named.findIndex((each, i) => each !== undefined && named.indexOf(each) < i);
+  const first = [causeless, repeated].find((position) => position >= 0) ?? yours.length - 1;
+  const key = named[first] ?? failing[first] ?? keys[0];
+  if (yours.length > failing.length && (causeless < 0 || first >= failing.length))
+    return breach(REPORTS_NO_MORE, key, first, undefined);
+  // An error that repeats an earlier one stands in the place of another key's error.
+  const due = causeless < 0 ? (failing.find((each) => !named.includes(each)) ?? key) : key;
+  return breach(REPORTS_RIGHT_ERRORS, due, first, due && describeObstacle(modelOfKey(tree, due), due, start, false));
 }
 
-function clauseFor(expected: readonly KeyError[], yours: readonly KeyError[]): Clause {
-  if (yours.length > expected.length) return REPORTS_NO_MORE;
-  if (yours.length > 0 || expected.length === 0) return REPORTS_RIGHT_ERRORS;
-  return expected[0]?.locked ? REFUSES_LOCKED : REFUSES_CONFLICT;
+/** Names the first key that no solution may accept. */
+function explainSuccess({ tree, given }: Change, { mutations, startVersion: start }: PrewriteRequest): Breach {
+  const { key } = mutations.find((each) => !mayPass(modelOfKey(tree, each.key), each.key, start))!;
+  const region = modelOfKey(tree, key);
+  const isLate = region.writes.some(
+    ({ startTimestamp, kind }) => startTimestamp === start && kind !== WriteKind.Rollback,
+  );
+  return {
+    clause: underCourseRule(region.locks.length > 0 ? REFUSES_LOCKED : REFUSES_CONFLICT, 'latePrewriteFails', isLate),
+    given: `${given()} ${describeKey(tree, key)}`,
+    values: { 'errors[0]': [describeObstacle(region, key, start, true), undefined] },
+  };
 }

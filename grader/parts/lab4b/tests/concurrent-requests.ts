@@ -8,7 +8,6 @@ import { Draws } from '#grader/parts/scenarios/draws';
 import { compareDisks } from '#grader/parts/scenarios/mvcc/compare-records';
 import { MvccRegion, describeRecords } from '#grader/parts/scenarios/mvcc/mvcc-region';
 import { unlocked } from '#grader/parts/scenarios/mvcc/records';
-import { EMPTY_REGION, type RegionModel, recordsOf } from '#grader/parts/scenarios/mvcc/region-model';
 import { LAB4B_REQUESTS } from '#grader/parts/lab4c/tests/race-cases';
 import { races } from '#grader/parts/lab4c/tests/races';
 import { percolator } from '#grader/parts/scenarios/references';
@@ -20,17 +19,13 @@ import { History } from '#harness/scenario/history';
 import { purpose } from '#harness/simulation/choices/choices';
 import { copyMessage } from '#harness/simulation/network/copy-message';
 import { RunningHash } from '#harness/trace/hash';
-import { toHex } from '#kit/bytes';
 import { MemTree } from '#kit/engines/mem-tree';
-import {
-  type AnyRequest,
-  HANDLER_OF,
-  describeRequest,
-  executeOnModel,
-} from '#grader/parts/scenarios/transactions/any-request';
+import { type AnyRequest, HANDLER_OF, describeRequest } from '#grader/parts/scenarios/transactions/any-request';
 import { SUCCESS, sameResponse } from '#grader/parts/scenarios/transactions/compare-responses';
 import { describeAnswer } from '#grader/parts/scenarios/transactions/describe-responses';
 import { contradictsDisk } from '#grader/parts/scenarios/transactions/harm';
+import { judgeWrites, mustWrite, objectToResponse } from '#grader/parts/scenarios/transactions/request-rules';
+import { listWrongChanges } from '#grader/parts/scenarios/transactions/write-rules';
 import { commitOf, getAt, prewriteOf, put, remove } from '#grader/parts/scenarios/transactions/requests';
 import type { Overlooked } from '#harness/verdict/detail';
 
@@ -48,27 +43,27 @@ interface Output {
   readonly found: unknown;
 }
 
-/** The sequential model treats the whole region as one object, because a request can use several keys. */
-const regionModel = (overlooked: Overlooked): SequentialModel<RegionModel, Input, Output> => ({
+/**
+ * The sequential model treats the whole region as one object, because a request can use several keys. Its state is a
+ * position in `disks`. A request that must write is legal only if the next disk shows its work.
+ * @param disks the data after each write of the solution
+ */
+const regionModel = (disks: readonly MemTree[], overlooked: Overlooked): SequentialModel<number, Input, Output> => ({
   name: 'region of transactions',
-  initial: () => EMPTY_REGION,
-  step(region, input, output) {
-    if (input.kind === 'disk') {
-      if (output === undefined) return region;
-      const found = output.found as MemTree;
-      const expected = MemTree.empty().apply(recordsOf(region));
-      return compareDisks(expected, found, overlooked).length === 0 ? region : ILLEGAL;
-    }
-    const { region: after, answer } = executeOnModel(region, input, output?.found, overlooked);
-    return output === undefined || sameResponse(HANDLER_OF[input.kind], answer, output.found, overlooked)
-      ? after
-      : ILLEGAL;
+  initial: () => 0,
+  step(position, input, output) {
+    if (output === undefined) return position;
+    const [before, after] = [disks[position]!, disks[position + 1]];
+    if (input.kind === 'disk')
+      return compareDisks(before, output.found as MemTree, overlooked).length === 0 ? position : ILLEGAL;
+    const sent = { name: HANDLER_OF[input.kind], request: input.request };
+    if (objectToResponse(before, sent, output.found, overlooked) !== undefined) return ILLEGAL;
+    if (!mustWrite(before, sent, output.found)) return position;
+    if (after === undefined) return ILLEGAL;
+    const verdict = judgeWrites({ before, after }, sent, output.found, overlooked);
+    return listWrongChanges(verdict, after, overlooked).length === 0 ? position + 1 : ILLEGAL;
   },
-  fingerprint: (region) =>
-    recordsOf(region)
-      .map((record) => `${record.cf} ${toHex(record.key)} ${record.type === 'put' ? toHex(record.value) : ''}`)
-      .sort()
-      .join(),
+  fingerprint: String,
   identify(input, output) {
     const hash = new RunningHash();
     copyMessage(input.kind === 'disk' ? input : [input, output], hash);
@@ -117,11 +112,15 @@ export const concurrentRequests = gradedTest('lab4b', 'concurrent-requests', {
   ],
 });
 
-/** The model is `executeOnModel`. If the page lets a prewrite choose, it follows the solution's choice. */
 async function runClients(context: ScenarioContext): Promise<void> {
-  const region = await MvccRegion.start(context);
+  const disks = [MemTree.empty()];
+  const wrote = (): void => {
+    const { tree } = region.store.disk;
+    if (compareDisks(disks.at(-1)!, tree, context.overlooked).length > 0) disks.push(tree);
+  };
+  const region = await MvccRegion.start(context, [], { begin: () => ({ wrote, answered() {} }) });
   context.injectFaults([region.store], { untilMs: 20 });
-  const model = regionModel(context.overlooked);
+  const model = regionModel(disks, context.overlooked);
   const history = new History<Input, Output>(context, model);
   context.describe = () => history.print();
   let now = 0n;
@@ -136,7 +135,7 @@ async function runClients(context: ScenarioContext): Promise<void> {
   );
   checkLinearizable(model, history, (explanation) => ({
     ...explanation,
-    message: describeIllegal(explanation),
+    message: describeIllegal(explanation, disk),
     unsafe: hasWrongOutcome(history, disk),
   }));
 }
@@ -156,10 +155,13 @@ function hasWrongOutcome({ operations }: History<Input, Output>, disk: MemTree):
 }
 
 /** Describes the requests up to the first response that no sequential order explains. */
-function describeIllegal({ longestPrefix, stuck }: IllegalExplanation<Input, Output>): string {
+function describeIllegal({ longestPrefix, stuck }: IllegalExplanation<Input, Output>, disk: MemTree): string {
   const lines = [...longestPrefix, ...stuck].map(({ client, input, output }) =>
     input.kind === 'disk' ? describeOperation(input, output) : `client ${client}: ${describeOperation(input, output)}`,
   );
+  // A request is also illegal if its response is right and its write is not.
+  if (stuck.every(({ input }) => input.kind !== 'disk'))
+    lines.push(describeOperation({ kind: 'disk' }, { found: disk }));
   return (
     'If requests are atomic, their responses are those of the same requests one after another, in some order. ' +
     `Found:\n${indented(lines.join('\n'))}`

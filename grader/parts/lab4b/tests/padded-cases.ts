@@ -30,18 +30,15 @@ import {
 } from '#grader/parts/scenarios/mvcc/padded-keys';
 import { PREWRITE_KEYS, REQUEST_KEYS } from '#grader/parts/scenarios/mvcc/real-sizes';
 import { committedPut, lockedBy, rolledBack, unlocked } from '#grader/parts/scenarios/mvcc/records';
-import { modelOfKey } from '#grader/parts/scenarios/mvcc/region-model';
 import { MUCH_LATER } from '#grader/parts/scenarios/mvcc/timestamps';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
 import { ABORT, SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
 import { expectAgainAndAgain, expectAmongPadding } from '#grader/parts/scenarios/transactions/padded-requests';
-import { prewriteErrors } from '#grader/parts/scenarios/transactions/prewrite-errors';
 import { commitOf, getAt, lockOnly, prewriteOf, put, remove } from '#grader/parts/scenarios/transactions/requests';
 import { equalValues } from '#harness/checkers/difference';
 import type { ScenarioContext } from '#harness/scenario/context';
 import { padding } from '#harness/scenario/padding';
 import { bytesOf } from '#kit/bytes';
-import { MemTree } from '#kit/engines/mem-tree';
 import { locked, writeConflict } from '#kit/mvcc/key-errors';
 import { WriteKind } from '#kit/mvcc/write';
 import {
@@ -97,10 +94,8 @@ async function expectEachObstacleReported(
   while (obstacles.length > 0) {
     const keys = all.filter((key) => key.isPadding || obstacles.includes(key));
     const region = await CheckedRegion.start(context, areLate ? [] : recordsOfKeys(keys));
-    const disk = MemTree.empty().apply(recordsOfKeys(obstacles));
     const response = await expectAmongPadding(region, 'kvPrewrite', prewriteOfKeys(keys), {
       keys,
-      response: { errors: prewriteErrors((key) => modelOfKey(disk, key), prewriteOfKeys(obstacles)) },
       property: 'write conflicts',
       ...(areLate && {
         meanwhile: recordsOfKeys(obstacles),

@@ -1,24 +1,15 @@
 /**
  * Goal: after any sequence of requests, the next request responds and writes as Percolator specifies. Method: send
- * random requests, and compare each with a simple model of the region. The test rolls back some keys itself, because
+ * random requests, and check each against the rules of lab4b's page. The test rolls back some keys itself, because
  * the rollback request belongs to lab4c.
  *
- * `RandomTransactions` draws the gets, prewrites and commits of four open transactions, in any order. `executeOnModel`
- * applies the contract of lab4b's page to plain lists of locks and records, and gives the expected response and disk.
- * If the page lets a prewrite choose ("Also accepted"), the model follows the solution's choice.
+ * `RandomTransactions` draws the gets, prewrites and commits of four open transactions, in any order. `CheckedRegion`
+ * judges each by the disk before it, its response, and the disk after it: see request-rules.ts.
  */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
 import { Draws } from '#grader/parts/scenarios/draws';
 import { removedValue, rolledBack, unlocked } from '#grader/parts/scenarios/mvcc/records';
-import {
-  EMPTY_REGION,
-  type RegionModel,
-  diskOf,
-  lockOf,
-  recordsOf,
-  rollback,
-  writeOf,
-} from '#grader/parts/scenarios/mvcc/region-model';
+import { hasLock, modelOf, modelOfKey, recordsOf, writeOf } from '#grader/parts/scenarios/mvcc/region-model';
 import { DATA_SETTINGS, RunData, UNFINISHED_TRANSACTIONS } from '#grader/parts/scenarios/mvcc/settings';
 import { LARGE } from '#grader/parts/scenarios/mvcc/timestamps';
 import { unfinishedTransactions } from '#grader/parts/scenarios/mvcc/unfinished-transactions';
@@ -28,9 +19,12 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { purpose } from '#harness/simulation/choices/choices';
 import type { WriteBatch } from '#kit/engine';
-import type { KeyError } from '#kit/wire/kvrpc';
-import { type AnyRequest, type Executed, executeOnModel } from '#grader/parts/scenarios/transactions/any-request';
+import type { MemTree } from '#kit/engines/mem-tree';
+import { type AnyRequest, HANDLER_OF } from '#grader/parts/scenarios/transactions/any-request';
 import { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
+import { mustPass } from '#grader/parts/scenarios/transactions/prewrite-errors';
+import { isStopped } from '#grader/parts/scenarios/transactions/read-rules';
+import { mustFail, mustWrite } from '#grader/parts/scenarios/transactions/request-rules';
 import { commitOf, getAt, prewriteOf, put } from '#grader/parts/scenarios/transactions/requests';
 
 import { RandomTransactions } from './random-transactions';
@@ -42,22 +36,17 @@ const SMALL = 10n;
 const KEYS = ['a', 'ab', ''];
 const NEIGHBOURS = [...KEYS, 'b', 'c'];
 
-function errorsOf({ answer }: Executed): readonly KeyError[] {
-  if ('errors' in answer) return answer.errors;
-  return 'error' in answer && answer.error !== undefined ? [answer.error] : [];
-}
-
 /** The property that a wrong result violates. */
-function propertyOf(before: RegionModel, { kind }: AnyRequest, expected: Executed): Property {
-  const fails = errorsOf(expected).length > 0;
-  if (kind === 'get') return fails ? 'reads of locked keys' : 'reads at a timestamp';
-  if (kind === 'prewrite' && fails) return 'write conflicts';
-  if (!fails && expected.region === before) return 'repeated requests';
+function propertyOf(tree: MemTree, { kind, request }: AnyRequest): Property {
+  if (kind === 'get') return isStopped({ tree, ...request }) ? 'reads of locked keys' : 'reads at a timestamp';
+  const sent = { name: HANDLER_OF[kind], request };
+  if (mustFail(tree, sent, undefined)) return kind === 'prewrite' ? 'write conflicts' : 'commit of a transaction';
+  if (!mustWrite(tree, sent, undefined)) return 'repeated requests';
   return kind === 'prewrite' ? 'prewrite' : 'commit of a transaction';
 }
 
 export const randomRequests = gradedTest('lab4b', 'random-requests', {
-  title: 'Random requests have the same results as in a simple model of Percolator. Some requests are repeated or late',
+  title: 'Random requests follow the rules of Percolator. Some requests are repeated or late',
   points: 2,
   seeds: 30,
   settings: [...DATA_SETTINGS, UNFINISHED_TRANSACTIONS, CLUSTER_INPUTS],
@@ -66,9 +55,11 @@ export const randomRequests = gradedTest('lab4b', 'random-requests', {
   references: percolator('figure 6'),
   docsAnchor: 'repeated-requests',
   cases: () => [
-    testCase('Random requests respond and write as the model does', sendShortTransactions, { isPart: false }),
-    testCase('Requests with more keys match the model', sendWideTransactions, { onlyWith: UNFINISHED_TRANSACTIONS }),
-    testCase('Unfinished transactions behave as in the model', readUnfinished, { onlyWith: UNFINISHED_TRANSACTIONS }),
+    testCase('Random requests respond and write as the rules require', sendShortTransactions, { isPart: false }),
+    testCase('Requests with more keys follow the rules', sendWideTransactions, { onlyWith: UNFINISHED_TRANSACTIONS }),
+    testCase('Requests on unfinished transactions follow the rules', readUnfinished, {
+      onlyWith: UNFINISHED_TRANSACTIONS,
+    }),
   ],
 });
 
@@ -97,21 +88,19 @@ async function readUnfinished(context: ScenarioContext): Promise<void> {
   const region = await CheckedRegion.start(context, recordsOf(model));
   const now = timestamps.at(-1)!;
   for (const key of context.inputs.some('neighbouring keys', keys))
-    await expectAsModel(region, model, { kind: 'get', request: getAt(now, key) });
+    await expectByRules(region, { kind: 'get', request: getAt(now, key) });
   for (const { key, request } of asyncLocks) {
-    await expectAsModel(region, model, { kind: 'prewrite', request: prewriteOf(now, [put(key, 'later')]) });
-    await expectAsModel(region, model, { kind: 'prewrite', request });
+    await expectByRules(region, { kind: 'prewrite', request: prewriteOf(now, [put(key, 'later')]) });
+    await expectByRules(region, { kind: 'prewrite', request });
   }
   const committing = asyncLocks.find(({ commitVersion }) => commitVersion > 0n);
   if (committing === undefined) return;
   const { key, request, commitVersion } = committing;
-  await expectAsModel(region, model, { kind: 'commit', request: commitOf(request.startVersion, commitVersion, key) });
+  await expectByRules(region, { kind: 'commit', request: commitOf(request.startVersion, commitVersion, key) });
 }
 
-async function expectAsModel(region: CheckedRegion, model: RegionModel, request: AnyRequest): Promise<void> {
-  const expected = executeOnModel(model, request);
-  const disk = expected.region === model ? region.disk : diskOf(expected.region);
-  await region.expect(request, { response: expected.answer, disk, property: propertyOf(model, request, expected) });
+async function expectByRules(region: CheckedRegion, request: AnyRequest): Promise<void> {
+  await region.expect(request, { property: propertyOf(region.disk, request) });
 }
 
 /** Each transaction has all keys, and each of its requests names some of them. */
@@ -130,42 +119,28 @@ async function sendRequests(
   steps: number,
 ): Promise<void> {
   const region = await CheckedRegion.start(context);
-  let model = EMPTY_REGION;
   for (const _ of draws.steps('requests', steps)) {
-    const ended = draws.oneIn(10) ? transactions.toRollBack(model) : undefined;
-    if (ended !== undefined) {
-      await region.write(rollbackOf(model, ended));
-      model = rollback(model, ended.key, ended.start);
-    }
-    const request = transactions.request(model);
-    const expected = executeOnModel(model, request);
-    for (const point of coveredBy(model, request, expected)) context.cover(point);
-    const disk = diskOf(expected.region);
-    const found = await region.expect(request, {
-      response: expected.answer,
-      disk,
-      property: propertyOf(model, request, expected),
-    });
-    model = executeOnModel(model, request, found).region;
+    const ended = draws.oneIn(10) ? transactions.toRollBack(modelOf(region.disk)) : undefined;
+    if (ended !== undefined) await region.write(rollbackOf(region.disk, ended));
+    const request = transactions.request(modelOf(region.disk));
+    const property = propertyOf(region.disk, request);
+    for (const point of coveredBy(region.disk, request, property)) context.cover(point);
+    await region.expect(request, { property });
   }
 }
 
 /** The operations of a rollback. */
-function rollbackOf(
-  region: RegionModel,
-  { key, start }: { readonly key: Uint8Array; readonly start: bigint },
-): WriteBatch {
-  const isLocked = lockOf(region, key)?.startTimestamp === start;
+function rollbackOf(disk: MemTree, { key, start }: { readonly key: Uint8Array; readonly start: bigint }): WriteBatch {
+  const isLocked = hasLock(modelOfKey(disk, key), key, start);
   return [rolledBack(key, start), ...(isLocked ? [unlocked(key), removedValue(key, start)] : [])];
 }
 
-function coveredBy(before: RegionModel, { kind, request }: AnyRequest, expected: Executed): readonly string[] {
-  const errors = errorsOf(expected);
-  if (kind === 'get') return errors.length > 0 ? ['a read of a locked key'] : [];
-  if (kind === 'commit') return errors.length === 0 && expected.region === before ? ['a repeated commit'] : [];
-  const wasRolledBack = request.mutations.some(({ key }) => writeOf(before, key, request.startVersion) !== undefined);
-  return [
-    ...(errors.some(({ conflict }) => conflict !== undefined) ? ['a write conflict'] : []),
-    ...(wasRolledBack ? ['a prewrite after the rollback'] : []),
-  ];
+function coveredBy(disk: MemTree, { kind, request }: AnyRequest, property: Property): readonly string[] {
+  if (kind === 'get') return property === 'reads of locked keys' ? ['a read of a locked key'] : [];
+  if (kind === 'commit') return property === 'repeated requests' ? ['a repeated commit'] : [];
+  const start = request.startVersion;
+  const keys = request.mutations.map(({ key }) => ({ key, region: modelOfKey(disk, key) }));
+  const hasConflict = keys.some(({ key, region }) => region.locks.length === 0 && !mustPass(region, key, start));
+  const wasRolledBack = keys.some(({ key, region }) => writeOf(region, key, start) !== undefined);
+  return [...(hasConflict ? ['a write conflict'] : []), ...(wasRolledBack ? ['a prewrite after the rollback'] : [])];
 }

@@ -10,11 +10,13 @@ import {
   findWrongError,
   isCommitted,
   progressOn,
+  underClauses,
 } from '#grader/parts/lab4b/contracts/changes';
 import { checkRequest } from '#grader/parts/lab4b/contracts/requests';
 import { showList } from '#grader/diagnosis/contracts/values';
-import { removedValue, rolledBack, unlocked } from '#grader/parts/scenarios/mvcc/records';
 import { ABORT, SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
+import { checkRolledBack } from '#grader/parts/scenarios/transactions/write-rules';
+import type { MemTree } from '#kit/engines/mem-tree';
 import { printTimestamp } from '#kit/timestamp';
 import type { BatchRollbackRequest, BatchRollbackResponse } from '#kit/wire/kvrpc';
 import type * as BatchRollback from '#labs/lab4c/batch-rollback';
@@ -104,9 +106,9 @@ function judgeRollback(
   if (failing !== undefined)
     return (
       findWrongError(change, failing.key, ABORTS, [ABORT, response], 'kvBatchRollback') ??
-      findWrongChange(change, [], FAILS_WITHOUT_WRITES)
+      findWrongChange(change, () => [], FAILS_WITHOUT_WRITES)
     );
-  const promised = progress.flatMap((each) => promisedByRollback(each, startVersion));
+  const promised = (after: MemTree): Promised[] => progress.flatMap((each) => checkRollback(after, each, startVersion));
   const unusual = progress.find(({ lock }) => lock === undefined);
   return (
     findWrongError(change, unusual?.key ?? keys[0], SUCCEEDS, [SUCCESS, response]) ??
@@ -114,8 +116,8 @@ function judgeRollback(
   );
 }
 
-export function promisedByRollback({ key, lock, record }: Progress, start: bigint): Promised[] {
+export function checkRollback(after: MemTree, { key, lock, record }: Progress, start: bigint): Promised[] {
   if (record !== undefined) return [];
-  const recorded: Promised = [RECORDS_ROLLBACK, rolledBack(key, start)];
-  return lock ? [recorded, [UNLOCKS, unlocked(key)], [REMOVES_VALUE, removedValue(key, start)]] : [recorded];
+  const clauses = { record: RECORDS_ROLLBACK, 'no lock': UNLOCKS, 'no value': REMOVES_VALUE };
+  return underClauses(checkRolledBack(after, key, start, lock !== undefined), clauses);
 }

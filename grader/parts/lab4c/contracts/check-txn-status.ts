@@ -1,15 +1,16 @@
 import type { Clause, Contracts } from '#grader/diagnosis/contracts/contract';
-import { showRow } from '#grader/parts/lab4a/contracts/show-comparison';
+import { showSafely } from '#grader/parts/lab4a/contracts/show-comparison';
 import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
 import { type Progress, findWrongChange, isCommitted, progressOn } from '#grader/parts/lab4b/contracts/changes';
 import { checkRequest } from '#grader/parts/lab4b/contracts/requests';
-import { sameResponse } from '#grader/parts/scenarios/transactions/compare-responses';
+import { modelOfKey } from '#grader/parts/scenarios/mvcc/region-model';
+import { checkStatus } from '#grader/parts/scenarios/transactions/request-rules';
 import { printEnds } from '#kit/print-ends';
 import { decomposeTimestamp, printTimestamp } from '#kit/timestamp';
-import { Action, type CheckTxnStatusResponse } from '#kit/wire/kvrpc';
+import { Action } from '#kit/wire/kvrpc';
 import type * as CheckTxnStatus from '#labs/lab4c/check-txn-status';
 
-import { promisedByRollback } from './batch-rollback';
+import { checkRollback } from './batch-rollback';
 
 const REPORTS_LIVE: Clause = {
   broken: 'gave the wrong answer for a lock that has not expired',
@@ -78,38 +79,40 @@ export const CHECK_TXN_STATUS: Contracts<typeof CheckTxnStatus> = {
         const [progress] = progressOn(change, [key], lockTs) ?? [];
         if (progress === undefined || progress.lock?.ttlMs === 0) return undefined;
         const ageMs = decomposeTimestamp(currentTs).physicalMs - decomposeTimestamp(lockTs).physicalMs;
-        const [clause, { lockTtl = 0, commitVersion = 0n, action = Action.NoAction }] = statusOf(
-          progress,
-          ageMs,
-          response,
+        const { lock, record } = progress;
+        // If a lock is exactly as old as its TTL, the response decides.
+        const saysExpired = response?.action === Action.TTLExpireRollback;
+        const isRunning = lock !== undefined && (ageMs < lock.ttlMs || (ageMs === lock.ttlMs && !saysExpired));
+        const fields = checkStatus(modelOfKey(tree, key), { primaryKey: key, lockTs }, isRunning, response);
+        if (fields.every(({ isRight }) => isRight))
+          return findWrongChange(
+            change,
+            (after) => (isRunning || record ? [] : checkRollback(after, progress, lockTs)),
+            OTHERS_STAY,
+          );
+        const yours = {
+          lockTtl: showSafely(response?.lockTtl, String),
+          commitVersion: showSafely(response?.commitVersion, printTimestamp),
+          action: showSafely(response?.action, (each) => Action[each] ?? String(each)),
+        };
+        const values = Object.fromEntries(
+          fields.map(({ field, isRight, required }) => {
+            const hasWrongType = !isRight && yours[field] === required;
+            return [
+              field,
+              [required, hasWrongType ? `${required} (a ${typeof response[field]})` : yours[field]] as const,
+            ];
+          }),
         );
-        const promised = action === Action.NoAction ? [] : promisedByRollback(progress, lockTs);
-        const values = {
-          lockTtl: [lockTtl, response?.lockTtl],
-          commitVersion: showRow([commitVersion, response?.commitVersion], printTimestamp),
-          action: showRow([action, response?.action], (each) => Action[each] ?? String(each)),
-        } as const;
-        if (sameResponse('kvCheckTxnStatus', { lockTtl, commitVersion, action }, response))
-          return findWrongChange(change, promised, OTHERS_STAY);
-        const { lock } = progress;
         const state = lock ? `Its lock has a TTL of ${lock.ttlMs} ms, and is ${ageMs} ms old.` : describeKey(tree, key);
-        return { clause, given: `${given()} ${state}`, values };
+        return { clause: clauseFor(progress, isRunning), given: `${given()} ${state}`, values };
       },
     });
   },
 };
 
-/** The fields of the response that are not 0. If a lock is exactly as old as its TTL, `found` decides. */
-function statusOf(
-  progress: Progress,
-  ageMs: number,
-  found: CheckTxnStatusResponse | undefined,
-): [Clause, Partial<CheckTxnStatusResponse>] {
-  const { lock, record } = progress;
-  if (record)
-    return isCommitted(progress) ? [REPORTS_COMMIT, { commitVersion: record.commitTimestamp }] : [REPORTS_ROLLBACK, {}];
-  if (lock === undefined) return [REPORTS_MISSING, { action: Action.LockNotExistRollback }];
-  return ageMs > lock.ttlMs || (ageMs === lock.ttlMs && found?.action === Action.TTLExpireRollback)
-    ? [REPORTS_EXPIRED, { action: Action.TTLExpireRollback }]
-    : [REPORTS_LIVE, { lockTtl: lock.ttlMs }];
+function clauseFor(progress: Progress, isRunning: boolean): Clause {
+  if (progress.record) return isCommitted(progress) ? REPORTS_COMMIT : REPORTS_ROLLBACK;
+  if (progress.lock === undefined) return REPORTS_MISSING;
+  return isRunning ? REPORTS_LIVE : REPORTS_EXPIRED;
 }

@@ -1,7 +1,13 @@
 import type { Clause, Contracts } from '#grader/diagnosis/contracts/contract';
 import { entriesIn, lockIn } from '#grader/parts/lab4a/contracts/stored-keys';
-import { findWrongChange, findWrongError, isCommitted, progressOn } from '#grader/parts/lab4b/contracts/changes';
-import { promisedByCommit } from '#grader/parts/lab4b/contracts/commit';
+import {
+  type Promised,
+  findWrongChange,
+  findWrongError,
+  isCommitted,
+  progressOn,
+} from '#grader/parts/lab4b/contracts/changes';
+import { checkCommit } from '#grader/parts/lab4b/contracts/commit';
 import { checkRequest } from '#grader/parts/lab4b/contracts/requests';
 import { showList } from '#grader/diagnosis/contracts/values';
 import { SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
@@ -14,7 +20,7 @@ import { decodeLock } from '#kit/mvcc/lock';
 import { printTimestamp } from '#kit/timestamp';
 import type * as ResolveLock from '#labs/lab4c/resolve-lock';
 
-import { promisedByRollback } from './batch-rollback';
+import { checkRollback } from './batch-rollback';
 
 const SUCCEEDS: Clause = {
   broken: 'did not succeed, although every key can be committed or rolled back as requested',
@@ -68,11 +74,12 @@ export const RESOLVE_LOCK: Contracts<typeof ResolveLock> = {
         if (progress.some((each) => !each.lock && (!each.record || isCommitted(each) !== isCommit))) return undefined;
         // The request may miss a lock that the transaction acquires while it runs.
         const isKnown = (key: Uint8Array): boolean => lockIn(snapshots[0]!.tree, key)?.startTimestamp === start;
-        const promised = progress.flatMap((each) => {
-          const results = isCommit ? promisedByCommit(each, commitVersion) : promisedByRollback(each, start);
-          if (written.has(keyId(each.key))) return results;
-          return isKnown(each.key) ? results.map(([, result]) => [RESOLVES_ALL, result] as const) : [];
-        });
+        const promised = (after: MemTree): Promised[] =>
+          progress.flatMap((each) => {
+            const results = isCommit ? checkCommit(after, each, commitVersion) : checkRollback(after, each, start);
+            if (written.has(keyId(each.key))) return results;
+            return isKnown(each.key) ? results.map(([, result]) => [RESOLVES_ALL, result] as const) : [];
+          });
         return (
           findWrongError(change, progress.find(({ record }) => record)?.key, SUCCEEDS, [SUCCESS, response]) ??
           findWrongChange(change, promised, OTHERS_STAY)

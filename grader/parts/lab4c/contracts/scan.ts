@@ -1,24 +1,24 @@
-import { type Clause, type Contracts, underCourseRule } from '#grader/diagnosis/contracts/contract';
-import { showItems } from '#grader/parts/lab4a/contracts/show-comparison';
+import { type Clause, type Contracts, type Values, underCourseRule } from '#grader/diagnosis/contracts/contract';
+import { showSafely } from '#grader/parts/lab4a/contracts/show-comparison';
 import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
-import { firstKeyIn, lockIn, recordsIn } from '#grader/parts/lab4a/contracts/stored-keys';
-import {
-  DESCRIBES_LOCK,
-  IGNORES_LATER_LOCK,
-  REPORTS_LOCK,
-  misdescribesLock,
-  readIn,
-} from '#grader/parts/lab4b/contracts/get';
+import { lockIn, recordsIn } from '#grader/parts/lab4a/contracts/stored-keys';
+import { DESCRIBES_LOCK, IGNORES_LATER_LOCK, REPORTS_LOCK, misdescribesLock } from '#grader/parts/lab4b/contracts/get';
 import { checkRequest } from '#grader/parts/lab4b/contracts/requests';
 import { StoredKey } from '#grader/parts/scenarios/mvcc/stored-key';
-import { pairFields, sameResponse } from '#grader/parts/scenarios/transactions/compare-responses';
 import { describePair } from '#grader/parts/scenarios/transactions/describe-responses';
+import {
+  type Read,
+  describeDueKey,
+  findWrongPair,
+  isStopped,
+  isTrueOf,
+  printReadApart,
+} from '#grader/parts/scenarios/transactions/read-rules';
 import type { PeekedReader } from '#harness/simulation/disk/peek';
 import { compareBytes } from '#kit/bytes';
-import { nextUserKey } from '#kit/mvcc/keys';
 import { printEnds } from '#kit/print-ends';
 import { printTimestamp } from '#kit/timestamp';
-import type { KvPair, ScanRequest } from '#kit/wire/kvrpc';
+import type { KvPair } from '#kit/wire/kvrpc';
 import type * as Scan from '#labs/lab4c/scan';
 
 const HAS_PAIRS: Clause = {
@@ -63,8 +63,6 @@ const HAS_VALUES: Clause = {
 export const SCAN: Contracts<typeof Scan> = {
   kvScan(call, store, { startKey, limit, version }) {
     const given = (): string => `It scans from ${printEnds(startKey)} at ${printTimestamp(version)}, limit ${limit}.`;
-    const isSame = (expected: KvPair | undefined, yours: KvPair | undefined): boolean =>
-      expected !== undefined && sameResponse('kvScan', { pairs: [expected] }, { pairs: [yours] }, call.overlooked);
     checkRequest(call, store, {
       given,
       maySkipStore: limit === 0,
@@ -72,45 +70,42 @@ export const SCAN: Contracts<typeof Scan> = {
       judge({ response, data }) {
         if (!Array.isArray(response?.pairs))
           return { clause: HAS_PAIRS, given: given(), values: { pairs: ['a list', response?.pairs] } };
-        const [expected, yours] = [pairsIn(data, { startKey, limit, version }), response.pairs];
-        const positions = [...(expected.length > yours.length ? expected : yours).keys()];
-        const first = positions.findIndex((i) => !isSame(expected[i], yours[i]));
-        if (first < 0) return undefined;
-        const [wanted, found] = [expected[first], yours[first]];
-        if (wanted && found && isSame(wanted, { ...found, key: wanted.key }) && !isOfOtherKey(data, found)) {
-          const values = { [`pairs[${first}].key`]: [wanted.key, found.key] } as const;
-          return { clause: HAS_KEYS, given: `${given()} ${describeKey(data.tree, wanted.key)}`, values };
+        const yours = response.pairs;
+        const wrong = findWrongPair(data, { startKey, limit, version }, yours, call.overlooked);
+        if (wrong === undefined) return undefined;
+        const { position, due } = wrong;
+        const found = yours[position];
+        if (due && found && isTrueOf(due, found, call.overlooked) && !isOfOtherKey(data, found)) {
+          const values = { [`pairs[${position}].key`]: [due.key, found.key] } as const;
+          return { clause: HAS_KEYS, given: `${given()} ${describeKey(data.tree, due.key)}`, values };
         }
-        const [clause, { key }] = clauseFor(expected[first], yours[first], first >= limit);
-        const near = positions.slice(Math.max(0, first - 1), first + 2);
-        const countsOtherwise = first >= limit && (limit === 0 || yours.filter(({ error }) => !error).length <= limit);
+        const isOverLimit = position >= limit;
+        const [clause, { key }] = clauseFor(due, found, isOverLimit);
+        const countsOtherwise = isOverLimit && (limit === 0 || yours.filter(({ error }) => !error).length <= limit);
         const passesLock =
           clause !== DESCRIBES_LOCK &&
-          expected[first]?.key === key &&
-          expected[first].error !== undefined &&
+          due?.key === key &&
+          isStopped(due) &&
           new StoredKey(data.tree, key).hasShortcut(version);
         return {
           clause: underCourseRule(clause, passesLock ? 'everyLockStops' : 'scanLimit', passesLock || countsOtherwise),
           given: `${given()} ${describeKey(data.tree, key)}`,
-          values: Object.fromEntries(
-            near.map((i) => {
-              const pair = isSame(expected[i], yours[i]) ? expected[i] : yours[i];
-              return [`pairs[${i}]`, showItems(expected[i], pair, pairFields, describePair)];
-            }),
-          ),
+          values: showPairs(yours, position, due),
         };
       },
     });
   },
 };
 
-function pairsIn(data: PeekedReader, { startKey, limit, version }: ScanRequest): KvPair[] {
-  const pairs: KvPair[] = [];
-  for (let key = firstKeyIn(data, startKey); key && pairs.length < limit; key = firstKeyIn(data, nextUserKey(key))) {
-    const { notFound, value, error } = readIn(data.tree, key, version);
-    if (!notFound) pairs.push({ key, value, error });
-  }
-  return pairs;
+/** Shows the wrong pair, and the right one before it. */
+function showPairs(yours: readonly KvPair[], position: number, due: Read | undefined): Values {
+  const [previous, found] = [position - 1, position].map((i) => showSafely(yours[i], describePair));
+  const expected = due && describeDueKey(due);
+  const row = due && found ? printReadApart(due, yours[position], [expected!, found]) : ([expected, found] as const);
+  return {
+    ...(position > 0 && { [`pairs[${position - 1}]`]: [previous, previous] as const }),
+    [`pairs[${position}]`]: row,
+  };
 }
 
 /** Two keys of the region can have the same value. An error names its key, so it cannot be that of another. */
@@ -118,13 +113,17 @@ function isOfOtherKey({ tree }: PeekedReader, { key, error }: KvPair): boolean {
   return !error && ArrayBuffer.isView(key) && (lockIn(tree, key) !== undefined || recordsIn(tree, key).length > 0);
 }
 
-/** Returns the clause for two different pairs at one position, and the pair that it is about. */
-function clauseFor(expected: KvPair | undefined, yours: KvPair | undefined, isOverLimit: boolean): [Clause, KvPair] {
+/** Returns the clause for a wrong or missing pair, and the key that it is about. */
+function clauseFor(
+  expected: Read | undefined,
+  yours: KvPair | undefined,
+  isOverLimit: boolean,
+): [Clause, Pick<KvPair, 'key'>] {
   if (expected === undefined)
     return [isOverLimit ? KEEPS_LIMIT : yours!.error ? IGNORES_LATER_LOCK : HAS_NO_OTHERS, yours!];
   const order = yours === undefined ? -1 : compareBytes(expected.key, yours.key);
   if (order > 0) return [HAS_NO_OTHERS, yours!];
   if (order < 0) return [HAS_ALL_KEYS, expected];
-  if (misdescribesLock(expected.error, yours!.error)) return [DESCRIBES_LOCK, expected];
-  return [expected.error ? REPORTS_LOCK : yours!.error ? IGNORES_LATER_LOCK : HAS_VALUES, expected];
+  if (misdescribesLock(expected, yours!.error)) return [DESCRIBES_LOCK, expected];
+  return [isStopped(expected) ? REPORTS_LOCK : yours!.error ? IGNORES_LATER_LOCK : HAS_VALUES, expected];
 }

@@ -1,7 +1,7 @@
 /**
  * Cases that run once for each kind of lock in `EACH_LOCK`. Transaction 20 has locked "k" and "n". Its primary key, or
- * some of its other keys, can be in another region, which a request cannot read. `startRegion` compares each response
- * and the disk with the model in recovery-model.ts.
+ * some of its other keys, can be in another region, which a request cannot read. `startRegion` checks each response
+ * and the disk by the rules in request-rules.ts.
  */
 import {
   BLOCKED_TIMESTAMPS,
@@ -12,7 +12,7 @@ import {
   OLD_KEY,
   REGION_START,
 } from '#grader/parts/scenarios/mvcc/each-lock';
-import { type RegionModel, diskOf, recordsOf } from '#grader/parts/scenarios/mvcc/region-model';
+import { type RegionModel, recordsOf } from '#grader/parts/scenarios/mvcc/region-model';
 import {
   type TransactionRequests,
   describeRequest,
@@ -24,8 +24,6 @@ import type { ScenarioContext } from '#harness/scenario/context';
 import type { Property } from '#harness/verdict/property';
 import { MAX_TIMESTAMP } from '#kit/mvcc/keys';
 
-import { execute } from './recovery-model';
-
 async function startRegion(
   context: ScenarioContext,
   property: Property,
@@ -34,12 +32,9 @@ async function startRegion(
   const checked = await CheckedRegion.start(context, recordsOf(model));
   checked.region.limitTo(MIDDLE_REGION);
   return makeRequests(async (name, request) => {
-    const { region, answer } = execute(model, name, request);
-    const disk = region === model ? checked.disk : diskOf(region);
-    model = region;
     const text = (): string => `${name}: ${describeRequest(name, request)}`;
     const send = (): Promise<unknown> => checked.region.send(name, request);
-    return await checked.expectResponse(name, request, text, send, { response: answer, disk, property });
+    return await checked.expectResponse(name, request, text, send, { property });
   });
 }
 

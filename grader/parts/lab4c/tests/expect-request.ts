@@ -3,7 +3,8 @@ import {
   type TransactionRequests,
   describeRequest,
 } from '#grader/parts/scenarios/mvcc/transaction-requests';
-import type { CheckedRegion, Expectation } from '#grader/parts/scenarios/transactions/checked-region';
+import type { CheckedRegion } from '#grader/parts/scenarios/transactions/checked-region';
+import type { Expectation } from '#grader/parts/scenarios/transactions/expectation';
 import type { Property } from '#harness/verdict/property';
 import type { WriteBatch } from '#kit/engine';
 import { MemTree } from '#kit/engines/mem-tree';

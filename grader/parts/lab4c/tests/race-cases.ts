@@ -2,18 +2,33 @@
  * The cases of `races.ts`. Transaction 20 writes the keys "a" and "b", and transaction 30 is its rival. Replay files
  * contain positions in these lists, so their order must stay.
  */
-import { EMPTY_REGION, type RegionModel, lockOf, writeOf } from '#grader/parts/scenarios/mvcc/region-model';
+import {
+  EMPTY_REGION,
+  type RegionModel,
+  difference,
+  lockOf,
+  union,
+  writeOf,
+} from '#grader/parts/scenarios/mvcc/region-model';
 import type { RequestName } from '#grader/parts/scenarios/mvcc/transaction-requests';
+import { forbids, isDue } from '#grader/parts/scenarios/transactions/request-rules';
 import { commitOf, getAt, prewriteOf, put, remove } from '#grader/parts/scenarios/transactions/requests';
-import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
+import { EMPTY_BYTES, bytesOf, equalBytes } from '#kit/bytes';
 import { WriteKind } from '#kit/mvcc/write';
 import { composeTimestamp } from '#kit/timestamp';
-
-import { execute, extendTtl } from './recovery-model';
 
 export interface Step<Name = RequestName> {
   readonly name: Name;
   readonly request: never;
+  /** What the test writes if it plays the request itself. Default: the request only reads. */
+  readonly script?: readonly KeyScript[];
+}
+
+/** The items that a step adds on one key, and those of its transaction that it drops. */
+interface KeyScript extends Partial<RegionModel> {
+  readonly key: Uint8Array;
+  readonly startTimestamp: bigint;
+  readonly drops: readonly ('locks' | 'values')[];
 }
 
 /** A request of the labs, or a heartbeat, which given code answers. */
@@ -21,27 +36,80 @@ export type AnyStep = Step<RequestName | 'kvTxnHeartBeat'>;
 
 /** At this timestamp, all locks have expired, unless a heartbeat has extended them. */
 const LATE = composeTimestamp({ physicalMs: 5000, logical: 0 });
+const EXTENDED_TTL_MS = 9000;
 const [A, B] = [bytesOf('a'), bytesOf('b')];
 export const KEYS = [A, B];
 /** A solution may take a shortcut only for a large request. */
 const MANY_KEYS = Array.from('abcdefghijkl', (key) => bytesOf(key));
 
-const step = <Name extends string>(name: Name, request: object): Step<Name> => ({ name, request: request as never });
-const get = (version: bigint, key: Uint8Array): Step => step('kvGet', getAt(version, key));
-const scan = (version: bigint): Step => step('kvScan', { startKey: EMPTY_BYTES, limit: 9, version });
-const commit = (start: bigint, keys: Uint8Array[]): Step => step('kvCommit', commitOf(start, start + 5n, ...keys));
-const rollback = (keys: Uint8Array[]): Step => step('kvBatchRollback', { startVersion: 20n, keys });
-const resolve = (commitVersion: bigint): Step => step('kvResolveLock', { startVersion: 20n, commitVersion });
-const status = (lockTs: bigint, currentTs: bigint): Step =>
-  step('kvCheckTxnStatus', { primaryKey: A, lockTs, currentTs });
+/** Transaction 30 deletes "a". All other writes are puts. */
+const kindOf = (start: bigint, key: Uint8Array): WriteKind =>
+  start === 30n && equalBytes(key, A) ? WriteKind.Delete : WriteKind.Put;
 
-function prewrite(start: bigint, keys: Uint8Array[]): Step {
-  const mutations = keys.map((key) => (start === 30n && key === A ? remove(key) : put(key, `by ${start}`)));
-  return step('kvPrewrite', prewriteOf(start, mutations, { primary: A }));
+function locking(startTimestamp: bigint, key: Uint8Array, ttlMs = 3000): KeyScript {
+  const [own, kind] = [{ key, startTimestamp }, kindOf(startTimestamp, key)];
+  const values = kind === WriteKind.Put ? [{ ...own, value: bytesOf(`by ${startTimestamp}`) }] : [];
+  return { ...own, locks: [{ ...own, primary: A, ttlMs, kind }], values, drops: [] };
 }
 
-export function after(region: RegionModel, { name, request }: AnyStep): RegionModel {
-  return name === 'kvTxnHeartBeat' ? extendTtl(region, request) : execute(region, name, request).region;
+function committing(startTimestamp: bigint, key: Uint8Array): KeyScript {
+  const write = { key, startTimestamp, kind: kindOf(startTimestamp, key), commitTimestamp: startTimestamp + 5n };
+  return { key, startTimestamp, writes: [write], drops: ['locks'] };
+}
+
+function rollingBack(startTimestamp: bigint, key: Uint8Array): KeyScript {
+  const write = { key, startTimestamp, kind: WriteKind.Rollback, commitTimestamp: startTimestamp };
+  return { key, startTimestamp, writes: [write], drops: ['locks', 'values'] };
+}
+
+function step<Name extends string>(name: Name, request: object, script?: readonly KeyScript[]): Step<Name> {
+  return { name, request: request as never, script };
+}
+
+const get = (version: bigint, key: Uint8Array): Step => step('kvGet', getAt(version, key));
+const scan = (version: bigint): Step => step('kvScan', { startKey: EMPTY_BYTES, limit: 9, version });
+const status = (lockTs: bigint, currentTs: bigint): Step =>
+  step('kvCheckTxnStatus', { primaryKey: A, lockTs, currentTs }, [rollingBack(lockTs, A)]);
+
+function prewrite(start: bigint, keys: Uint8Array[]): Step {
+  const mutations = keys.map((key) => (kindOf(start, key) === WriteKind.Put ? put(key, `by ${start}`) : remove(key)));
+  const script = keys.map((key) => locking(start, key));
+  return step('kvPrewrite', prewriteOf(start, mutations, { primary: A }), script);
+}
+
+function commit(start: bigint, keys: Uint8Array[]): Step {
+  const script = keys.map((key) => committing(start, key));
+  return step('kvCommit', commitOf(start, start + 5n, ...keys), script);
+}
+
+function rollback(keys: Uint8Array[]): Step {
+  const script = keys.map((key) => rollingBack(20n, key));
+  return step('kvBatchRollback', { startVersion: 20n, keys }, script);
+}
+
+function resolve(commitVersion: bigint): Step {
+  const script = MANY_KEYS.map((key) => (commitVersion === 0n ? rollingBack(20n, key) : committing(20n, key)));
+  return step('kvResolveLock', { startVersion: 20n, commitVersion }, script);
+}
+
+/** Plays the script of a step. Returns `region` itself if the rules forbid the step, or leave nothing to do. */
+export function after(region: RegionModel, { name, request, script = [] }: AnyStep): RegionModel {
+  if (name === 'kvTxnHeartBeat') {
+    const lock = lockOf(region, A);
+    return lock?.startTimestamp === 20n && lock.ttlMs < EXTENDED_TTL_MS ? script.reduce(play, region) : region;
+  }
+  const sent = { name, request };
+  if (script.some(({ key }) => forbids(region, key, sent))) return region;
+  return script.filter(({ key }) => isDue(region, key, sent)).reduce(play, region);
+}
+
+function play(region: RegionModel, script: KeyScript): RegionModel {
+  const { key, startTimestamp, drops } = script;
+  const isOwn = (item: Pick<KeyScript, 'key' | 'startTimestamp'>): boolean =>
+    item.startTimestamp === startTimestamp && equalBytes(item.key, key);
+  const locks = drops.includes('locks') ? region.locks.filter(isOwn) : [];
+  const values = drops.includes('values') ? region.values.filter(isOwn) : [];
+  return union(difference(region, { locks, writes: [], values }), script);
 }
 
 /** "a" has an old value, and "b" is new. */
@@ -83,7 +151,9 @@ const WRITERS = [...TWO_PHASES, ...RECOVERY, ...KEYS.flatMap((key) => [prewrite(
 const QUERIES = [get(LATE, A), get(LATE, B), get(12n, A), scan(LATE), status(20n, 28n), status(10n, 28n)];
 const ALL = [...QUERIES, ...WRITERS, prewrite(LATE, KEYS)];
 /** After this heartbeat, the lock of "a" has not expired at `LATE`. */
-const HEARTBEAT = step('kvTxnHeartBeat', { primaryLock: A, startVersion: 20n, adviseLockTtl: 9000 });
+const HEARTBEAT = step('kvTxnHeartBeat', { primaryLock: A, startVersion: 20n, adviseLockTtl: EXTENDED_TTL_MS }, [
+  { ...locking(20n, A, EXTENDED_TTL_MS), values: [], drops: ['locks'] },
+]);
 
 export interface RaceRequests {
   /** The requests to disturb. Reads get the timestamp `now`. */

@@ -90,7 +90,7 @@ async function failPaddedReads(context: ScenarioContext, { disturbed }: RaceRequ
 /**
  * Transaction 20 writes the keys "a" and "b". After each of its `HISTORIES`, the test sends one request, and disturbs
  * it in each way that `racesOf` and `unseenRacesOf` list. A failure begins with what the test has done. Each response
- * and each write must be that of the model in recovery-model.ts, as if the request had run alone at one moment.
+ * and each write must follow the rules in request-rules.ts, as if the request had run alone at one moment.
  * @param number the position of the request in `disturbed`, from 1
  */
 async function disturbRequest(

@@ -1,10 +1,9 @@
 /**
  * Goal: each request follows its contract in every state that transactions can leave behind. Method: send random
- * requests of a few transactions on a few keys. Compare each response and the whole region with a brute-force model,
- * which searches all records.
+ * requests of a few transactions on a few keys. Check each response, and each change of the region.
  *
- * random-stream.ts draws the requests. recovery-model.ts applies the contracts of lab4b and lab4c to plain lists of
- * locks and records. `SerialCheck` watches the store, and compares each write and each response with that model.
+ * random-stream.ts draws the requests. request-rules.ts has the rules of lab4b and lab4c. `SerialCheck` watches the
+ * store, and checks each write and each response against these rules.
  * It also accepts the other choices that the pages allow for a prewrite, a failed commit and `kvResolveLock`.
  */
 import { gradedTest, testCase } from '#grader/catalogue/define-test';
@@ -29,7 +28,7 @@ const ASYNC_LOCKS = purpose('transactions: locks of async commit');
 const KEYS = ['', 'a', 'ab', 'b', 'c'];
 
 export const randomRequests = gradedTest('lab4c', 'random-requests', {
-  title: 'Random requests produce the same responses and the same stored records as in a simple model',
+  title: 'Random requests produce the right responses and the right stored records',
   points: 3,
   seeds: 40,
   settings: [...DATA_SETTINGS, UNFINISHED_TRANSACTIONS, CLUSTER_INPUTS, paddingUpTo(REQUEST_KEYS)],
@@ -38,9 +37,9 @@ export const randomRequests = gradedTest('lab4c', 'random-requests', {
   references: percolator('figure 6 and section 2.2'),
   docsAnchor: 'any-sequence-of-requests',
   cases: () => [
-    testCase('Random requests respond and write as the model does', sendShortRequests, { isPart: false }),
-    testCase('Requests with more keys match the model', sendWideRequests, { onlyWith: UNFINISHED_TRANSACTIONS }),
-    testCase('Requests on locks of async commit match the model', endAsyncLocks, { onlyWith: CLUSTER_INPUTS }),
+    testCase('Random requests respond and write as the rules require', sendShortRequests, { isPart: false }),
+    testCase('Requests with more keys follow the rules', sendWideRequests, { onlyWith: UNFINISHED_TRANSACTIONS }),
+    testCase('Requests on locks of async commit follow the rules', endAsyncLocks, { onlyWith: CLUSTER_INPUTS }),
   ],
 });
 

@@ -2,10 +2,11 @@
  * `kvResolveLock` reads the locks before it has their latches. Other requests may lock or unlock keys in between, so
  * these checks accept a write for any subset of the locks. A request may also write several batches.
  */
-import { type RegionModel, lockOf } from '#grader/parts/scenarios/mvcc/region-model';
-import type { Executed } from '#grader/parts/scenarios/transactions/any-request';
+import { modelOf } from '#grader/parts/scenarios/mvcc/region-model';
 import { ABORT, SUCCESS, sameResponse } from '#grader/parts/scenarios/transactions/compare-responses';
 import { COMMITTED, describeAnswer } from '#grader/parts/scenarios/transactions/describe-responses';
+import type { Disks } from '#grader/parts/scenarios/transactions/harm';
+import { lockedKeys } from '#grader/parts/scenarios/transactions/request-rules';
 import { check } from '#harness/scenario/check';
 import type { Property } from '#harness/verdict/property';
 import type { MemTree } from '#kit/engines/mem-tree';
@@ -16,26 +17,21 @@ import { printEnds } from '#kit/print-ends';
 import { printTimestamp } from '#kit/timestamp';
 import type { ResolveLockRequest } from '#kit/wire/kvrpc';
 
-import { lockedKeys, resolveKeys } from './recovery-model';
+function isLocked(disk: MemTree, key: Uint8Array, start: bigint): boolean {
+  const lock = disk.get('lock', lockKey(key));
+  return lock !== undefined && decodeLock(lock).startTimestamp === start;
+}
 
-/**
- * Returns the model's result of a resolve request, restricted to the keys that the real request has unlocked.
- * @param after the data after the request's write
- */
-export function resolveWritten(before: RegionModel, after: MemTree, request: ResolveLockRequest): Executed {
-  const isLocked = (key: Uint8Array): boolean => {
-    const lock = after.get('lock', lockKey(key));
-    return lock !== undefined && decodeLock(lock).startTimestamp === request.startVersion;
-  };
-  const resolved = lockedKeys(before, request.startVersion).filter((key) => !isLocked(key));
-  return resolveKeys(before, resolved, request);
+/** The keys of the transaction that a write has unlocked. */
+export function unlockedKeys({ before, after }: Disks, start: bigint): Uint8Array[] {
+  return lockedKeys(before, start).filter((key) => !isLocked(after, key, start));
 }
 
 export interface ResolveAnswer {
   readonly request: ResolveLockRequest;
   readonly found: unknown;
   /** All states of the region that the request may have read, from its start to its response. */
-  readonly seen: readonly RegionModel[];
+  readonly seen: readonly MemTree[];
   readonly property: Property;
   /** Builds the failure message for a problem. */
   readonly fail: (problem: string) => string;
@@ -49,12 +45,12 @@ export function checkResolved({ request, found, seen, property, fail }: ResolveA
   const { startVersion } = request;
   const isRefused = sameResponse('kvResolveLock', ABORT, found);
   // Also accepted: an error, if a key of the transaction already has the opposite outcome.
-  if (isRefused && seen.some((region) => hasOppositeOutcome(region, request))) return;
+  if (isRefused && seen.some((disk) => hasOppositeOutcome(disk, request))) return;
   const text = describeAnswer('kvResolveLock', found);
   const succeeded = sameResponse('kvResolveLock', SUCCESS, found);
   check(succeeded, property, () => fail(`Expected ${COMMITTED}; found ${text}.`));
   const left = lockedKeys(seen[0]!, startVersion).filter((key) =>
-    seen.every((region) => lockOf(region, key)?.startTimestamp === startVersion),
+    seen.every((disk) => isLocked(disk, key, startVersion)),
   );
   const names = (): string => left.map((key) => printEnds(key)).join(', ');
   check(left.length === 0, property, () =>
@@ -66,8 +62,8 @@ export function checkResolved({ request, found, seen, property, fail }: ResolveA
  * Whether another request has rolled back a key that this request should commit, or has committed a key that this
  * request should roll back.
  */
-function hasOppositeOutcome({ writes }: RegionModel, { startVersion, commitVersion }: ResolveLockRequest): boolean {
-  const own = writes.filter(({ startTimestamp }) => startTimestamp === startVersion);
+function hasOppositeOutcome(disk: MemTree, { startVersion, commitVersion }: ResolveLockRequest): boolean {
+  const own = modelOf(disk).writes.filter(({ startTimestamp }) => startTimestamp === startVersion);
   const hasRollback = own.some(({ kind }) => kind === WriteKind.Rollback);
   const hasCommit = own.some(({ kind }) => kind !== WriteKind.Rollback);
   const shouldRollBack = commitVersion === 0n;

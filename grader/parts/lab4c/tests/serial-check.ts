@@ -10,26 +10,25 @@ import {
   EMPTY_REGION,
   type RegionModel,
   changesBetween,
-  diskOf,
+  modelOf,
   recordsOf,
 } from '#grader/parts/scenarios/mvcc/region-model';
 import { type RequestName, describeRequest } from '#grader/parts/scenarios/mvcc/transaction-requests';
 import { describeNeedless } from '#grader/parts/scenarios/transactions/checked-region';
-import { printResponses, sameResponse } from '#grader/parts/scenarios/transactions/compare-responses';
+import { type Objection, printResponses, sameResponse } from '#grader/parts/scenarios/transactions/compare-responses';
 import { describeAnswer } from '#grader/parts/scenarios/transactions/describe-responses';
 import { contradictsDisk, damagesData } from '#grader/parts/scenarios/transactions/harm';
 import { needlessWrites } from '#grader/parts/scenarios/transactions/needless-writes';
+import { judgeWrites, mustWrite, objectToResponse } from '#grader/parts/scenarios/transactions/request-rules';
+import { listWrongChanges } from '#grader/parts/scenarios/transactions/write-rules';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
 import type { Diagnosis } from '#harness/verdict/cause';
-import type { Overlooked } from '#harness/verdict/detail';
 import type { Property } from '#harness/verdict/property';
-import { equalBytes } from '#kit/bytes';
-import type { WriteBatch, WriteOperation } from '#kit/engine';
-import { MemTree } from '#kit/engines/mem-tree';
+import type { MemTree } from '#kit/engines/mem-tree';
+import type { ResolveLockRequest } from '#kit/wire/kvrpc';
 
-import { execute } from './recovery-model';
-import { checkResolved, resolveWritten } from './resolve-check';
+import { checkResolved, unlockedKeys } from './resolve-check';
 
 interface Running {
   readonly name: RequestName;
@@ -39,9 +38,12 @@ interface Running {
   readonly firstVersion: number;
   /** The requests that ran at the same time. */
   readonly others: Set<Running>;
-  /** The response that matches the request's write; `undefined` if it has written nothing. */
-  response?: object;
+  /** The disk just before the request's write; `undefined` if it has written nothing. */
+  wroteOn?: MemTree;
 }
+
+/** A prewrite that writes has chosen to succeed, if the page leaves it a choice. */
+const NO_ERRORS = { errors: [] };
 
 /**
  * Checks that requests are linearizable: each responds and writes as if it ran alone, at one instant between its start
@@ -51,10 +53,10 @@ export class SerialCheck implements RequestObserver {
   region!: MvccRegion;
   /** Sentences that say what the test has done to the requests. A failure begins with them. */
   preface = '';
-  /** The state of the region after each write. */
-  private readonly versions: RegionModel[] = [];
-  /** The disk after the last write. */
-  private disk = MemTree.empty();
+  /** The disk after each write. */
+  private readonly versions: MemTree[] = [];
+  /** The items of the last version, if a test has asked for them. */
+  private items: RegionModel | undefined;
   private readonly running = new Set<Running>();
   private readonly log: (() => string)[] = [];
   private time = 0;
@@ -71,14 +73,19 @@ export class SerialCheck implements RequestObserver {
   static async create(context: ScenarioContext, property: Property, initial: RegionModel): Promise<SerialCheck> {
     const serial = new SerialCheck(context, property);
     context.describe = () => `Requests in the order of their answers:\n${serial.log.map((line) => line()).join('\n')}`;
-    serial.versions.push(initial);
+    serial.items = initial;
     serial.region = await MvccRegion.start(context, recordsOf(initial), serial);
-    serial.disk = serial.region.store.disk.tree;
+    serial.versions.push(serial.region.store.disk.tree);
     return serial;
   }
 
   /** The current state of the region. */
   get model(): RegionModel {
+    return (this.items ??= modelOf(this.disk));
+  }
+
+  /** The disk after the last write. */
+  private get disk(): MemTree {
     return this.versions.at(-1)!;
   }
 
@@ -87,8 +94,8 @@ export class SerialCheck implements RequestObserver {
     return this.region.mvccStore().update(0n, keys, async () => {
       const region = effect(this.model);
       await this.region.write(changesBetween(this.model, region));
-      this.disk = this.region.store.disk.tree;
-      this.versions.push(region);
+      this.versions.push(this.region.store.disk.tree);
+      this.items = region;
     });
   }
 
@@ -113,18 +120,17 @@ export class SerialCheck implements RequestObserver {
 
   private wrote(writer: Running): void {
     const { name, request } = writer;
-    const before = this.model;
+    const before = this.disk;
     const { tree } = this.region.store.disk;
     const { overlooked } = this.context;
-    const differencesFrom = (expected: MemTree): readonly string[] => compareDisks(expected, tree, overlooked);
     const mayBeNeedless = overlooked.includes('needless writes');
     // A batch that changes nothing visible says nothing about the moment or the outcome of its request.
-    if (mayBeNeedless && differencesFrom(this.disk).length === 0) return;
+    if (mayBeNeedless && compareDisks(before, tree, overlooked).length === 0) return;
 
-    // A prewrite that writes has chosen to succeed, if the page leaves it a choice.
-    const { region, answer } =
-      name === 'kvResolveLock' ? resolveWritten(before, tree, request) : execute(before, name, request, { errors: [] });
-    const differences = hasRecords(tree, recordsOf(region)) ? [] : differencesFrom(diskOf(region));
+    const disks = { before, after: tree };
+    const keys =
+      name === 'kvResolveLock' ? unlockedKeys(disks, (request as ResolveLockRequest).startVersion) : undefined;
+    const differences = listWrongChanges(judgeWrites(disks, writer, NO_ERRORS, overlooked, keys), tree, overlooked);
     // The terminal has no room for the differences after both the preface and the whole request.
     const subject = (): string =>
       this.preface === ''
@@ -134,17 +140,17 @@ export class SerialCheck implements RequestObserver {
       differences.length === 0,
       this.property,
       () => `${subject()} are wrong:\n${indented(differences.join('\n'))}\n` + circumstances(writer, [before]),
-      () => ({ unsafe: damagesData(name, request, { before: this.disk, after: tree }) }),
+      () => ({ unsafe: damagesData(name, request, disks) }),
     );
-    const needless = mayBeNeedless ? [] : needlessWrites(this.disk, tree);
+    const needless = mayBeNeedless ? [] : needlessWrites(before, tree);
     check(
       needless.length === 0,
       'needless writes',
       () => `${describeRunning(writer)}.\n${describeNeedless(needless)}\n${circumstances(writer, [before])}`,
     );
-    this.disk = tree;
-    this.versions.push(region);
-    writer.response = answer;
+    this.versions.push(tree);
+    this.items = undefined;
+    writer.wroteOn = before;
   }
 
   private answered(request: Running, response: unknown): void {
@@ -159,20 +165,25 @@ export class SerialCheck implements RequestObserver {
     if (name === 'kvResolveLock')
       return checkResolved({ request: request.request, found: response, seen, property: this.property, fail });
     const { overlooked } = this.context;
-    const expected =
-      request.response === undefined ? responsesWithoutWrite(seen, request, response, overlooked) : [request.response];
+    // A request that has written nothing may have run in any state in which it has nothing to write.
+    const states = request.wroteOn ? [request.wroteOn] : seen.filter((disk) => !mustWrite(disk, request, response));
+    const objectAt = (disk: MemTree): Objection | undefined => {
+      if (name !== 'kvPrewrite' || request.wroteOn === undefined)
+        return objectToResponse(disk, request, response, overlooked);
+      return sameResponse(name, NO_ERRORS, response) ? undefined : printResponses(name, NO_ERRORS, response);
+    };
     const harm = (): Diagnosis => ({ unsafe: isWrongInAll(seen, request, response) });
     check(
-      expected.length > 0,
+      states.length > 0,
       this.property,
       () => fail(`${this.missingWrite(request)}\nThe response was ${found}.`),
       harm,
     );
     check(
-      expected.some((each) => sameResponse(name, each, response, overlooked)),
+      states.some((disk) => objectAt(disk) === undefined),
       this.property,
       () => {
-        const texts = expected.map((each) => printResponses(name, each, response));
+        const texts = states.map((disk) => objectAt(disk)!);
         const wanted = [...new Set(texts.map(([text]) => text))].join(', or ');
         return fail(`Expected ${wanted}; found ${texts.find(([, text]) => text !== found)?.[1] ?? found}.`);
       },
@@ -181,10 +192,10 @@ export class SerialCheck implements RequestObserver {
   }
 
   /** Describes the writes that are missing, for a request that has written nothing. */
-  private missingWrite({ name, request }: Running): string {
-    const newest = this.model;
-    const { region } = execute(newest, name, request);
-    return `It has written nothing:\n${indented(compareDisks(diskOf(region), diskOf(newest)).join('\n'))}`;
+  private missingWrite(request: Running): string {
+    const { disk } = this;
+    const verdict = judgeWrites({ before: disk, after: disk }, request, NO_ERRORS, []);
+    return `It has written nothing:\n${indented(listWrongChanges(verdict, disk, []).join('\n'))}`;
   }
 }
 
@@ -192,44 +203,19 @@ function describeRunning({ name, request }: Running): string {
   return `${name}: ${describeRequest(name, request)}`;
 }
 
-/** Whether `tree` contains exactly the records in `puts`, and no others. */
-function hasRecords(tree: MemTree, puts: WriteBatch): boolean {
-  const isThere = (operation: WriteOperation): boolean => {
-    const value = tree.shared(operation.cf, operation.key);
-    return value !== undefined && operation.type === 'put' && equalBytes(value, operation.value);
-  };
-  return tree.size === puts.length && puts.every(isThere);
-}
-
-/**
- * The responses that are legal for a request that wrote nothing. The model runs the request on each region state in
- * `seen`; its response counts only if the model writes nothing either.
- */
-function responsesWithoutWrite(
-  seen: readonly RegionModel[],
-  { name, request }: Running,
-  found: unknown,
-  overlooked: Overlooked,
-): object[] {
-  return seen.flatMap((before) => {
-    const { region, answer } = execute(before, name, request, found, overlooked);
-    return region === before ? [answer] : [];
-  });
-}
-
 /** Whether the response tells a wrong outcome or value in each state of the region that the request may have read. */
-function isWrongInAll(seen: readonly RegionModel[], { name, request }: Running, response: unknown): boolean {
+function isWrongInAll(seen: readonly MemTree[], { name, request }: Running, response: unknown): boolean {
   // A read can safely use several snapshots, but only if clients follow the protocol. Random requests do not.
   if (seen.length > 1 && (name === 'kvGet' || name === 'kvScan')) return false;
-  return seen.every((region) => contradictsDisk(name, request, response, diskOf(region)));
+  return seen.every((disk) => contradictsDisk(name, request, response, disk));
 }
 
 /**
  * Describes, for a failure message, which other requests ran at the same time and what the region contained.
  * @param seen the states of the region while the request ran; there are several if other requests wrote meanwhile
  */
-function circumstances({ others }: Running, seen: readonly RegionModel[]): string {
-  const list = (region: RegionModel): string => indented(describeRecords(diskOf(region)).join('\n') || 'nothing');
+function circumstances({ others }: Running, seen: readonly MemTree[]): string {
+  const list = (disk: MemTree): string => indented(describeRecords(disk).join('\n') || 'nothing');
   const requests = [...new Set([...others].map(describeRunning))];
   return [
     ...(others.size === 0 ? [] : [`At the same time, these requests ran:\n${indented(requests.join('\n'))}`]),

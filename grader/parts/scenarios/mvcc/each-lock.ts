@@ -2,13 +2,14 @@
  * Each kind of lock that a request can meet. The region has the keys from "c" to "p", so "a" and "z" belong to other
  * regions. Transaction 20 writes the key "k", which has an old value, and the new key "n".
  */
-import { commitOf, lockOnly, prewriteOf, put, remove } from '#grader/parts/scenarios/transactions/requests';
+import { lockOnly, prewriteOf, put, remove } from '#grader/parts/scenarios/transactions/requests';
 import { bytesOf } from '#kit/bytes';
 import { MAX_TIMESTAMP, lockKey } from '#kit/mvcc/keys';
-import type { PrewriteRequest } from '#kit/wire/kvrpc';
+import { WriteKind } from '#kit/mvcc/write';
+import type { Mutation, PrewriteRequest } from '#kit/wire/kvrpc';
 import { Region } from '#kit/wire/meta';
 
-import { EMPTY_REGION, type RegionModel, commit, withLocks } from './region-model';
+import { type RegionModel, union } from './region-model';
 import { MUCH_LATER } from './timestamps';
 
 export const REGION_START = bytesOf('c');
@@ -21,11 +22,14 @@ export const COMMIT_TIMESTAMP = 27n;
 /** The timestamps from the transaction's start on at which a reader might treat a lock differently. */
 export const BLOCKED_TIMESTAMPS = [20n, MIN_COMMIT_TIMESTAMP - 1n, MIN_COMMIT_TIMESTAMP, MUCH_LATER, MAX_TIMESTAMP];
 
+const OLD_KEYS = [bytesOf('d'), OLD_KEY];
+
 /** Transaction 10 has put "d" and "k". */
-export const UNLOCKED = commit(
-  withLocks(EMPTY_REGION, prewriteOf(10n, [put('d', 'old'), put(OLD_KEY, 'old')])),
-  commitOf(10n, 15n, 'd', OLD_KEY),
-)!;
+export const UNLOCKED: RegionModel = {
+  locks: [],
+  writes: OLD_KEYS.map((key) => ({ key, kind: WriteKind.Put, startTimestamp: 10n, commitTimestamp: 15n })),
+  values: OLD_KEYS.map((key) => ({ key, startTimestamp: 10n, value: bytesOf('old') })),
+};
 
 export interface Locked {
   /** The request that has locked "k" and "n". */
@@ -51,18 +55,32 @@ const PROTOCOLS: readonly Protocol[] = [
   { primary: 'a', secondaries: ['k', 'n'] },
 ];
 
-const MUTATIONS = [
-  [put(OLD_KEY, 'new'), put(NEW_KEY, 'new')],
-  [remove(OLD_KEY), lockOnly(NEW_KEY)],
-  [lockOnly(OLD_KEY), remove(NEW_KEY)],
+interface Change {
+  readonly mutations: readonly Mutation[];
+  /** The kinds of the locks of "k" and "n". */
+  readonly kinds: readonly WriteKind[];
+  readonly values?: RegionModel['values'];
+}
+
+const CHANGES: readonly Change[] = [
+  {
+    mutations: [put(OLD_KEY, 'new'), put(NEW_KEY, 'new')],
+    kinds: [WriteKind.Put, WriteKind.Put],
+    values: [OLD_KEY, NEW_KEY].map((key) => ({ key, startTimestamp: 20n, value: bytesOf('new') })),
+  },
+  { mutations: [remove(OLD_KEY), lockOnly(NEW_KEY)], kinds: [WriteKind.Delete, WriteKind.Lock] },
+  { mutations: [lockOnly(OLD_KEY), remove(NEW_KEY)], kinds: [WriteKind.Lock, WriteKind.Delete] },
 ];
 
 export const EACH_LOCK: readonly Locked[] = PROTOCOLS.flatMap((protocol) =>
-  MUTATIONS.map((mutations) => lockWith(prewriteOf(20n, mutations, { primary: protocol.primary }), protocol)),
+  CHANGES.map((change) => lockWith(change, protocol)),
 );
 
-function lockWith(prewrite: PrewriteRequest, { primary, secondaries }: Protocol): Locked {
-  const model = withLocks(UNLOCKED, prewrite);
+function lockWith({ mutations, kinds, values }: Change, { primary, secondaries }: Protocol): Locked {
+  const prewrite = prewriteOf(20n, mutations, { primary });
+  const shared = { primary: bytesOf(primary), startTimestamp: 20n, ttlMs: 3000 };
+  const plain = [OLD_KEY, NEW_KEY].map((key, i) => ({ key, ...shared, kind: kinds[i]! }));
+  const model = union(UNLOCKED, { locks: plain, values });
   const hasPrimary = primary === 'k';
   if (secondaries === undefined) return { prewrite, model, hasPrimary, isAsync: false };
   const locks = model.locks.map((lock, i) => {

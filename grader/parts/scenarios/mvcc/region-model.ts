@@ -1,15 +1,10 @@
-/**
- * A model of a region: its data as plain lists, and the transaction requests as Percolator describes them. Solutions
- * are compared with this model, so it is simple rather than fast. Requests return a new region and never change the old
- * one.
- */
+/** The data of a region as plain lists. Tests build their situations from them, and never change a list. */
 import { equalBytes } from '#kit/bytes';
-import type { WriteBatch } from '#kit/engine';
-import { MemTree } from '#kit/engines/mem-tree';
-import { decodeVersionKey, lockKey, versionRange } from '#kit/mvcc/keys';
+import type { KeyValue, WriteBatch } from '#kit/engine';
+import type { MemTree } from '#kit/engines/mem-tree';
+import { decodeUserKey, decodeVersionKey, lockKey, versionRange } from '#kit/mvcc/keys';
 import { type Lock, decodeLock } from '#kit/mvcc/lock';
-import { type CommittedWrite, WriteKind, decodeWrite, writeKindOf } from '#kit/mvcc/write';
-import type { CommitRequest, Mutation, PrewriteRequest } from '#kit/wire/kvrpc';
+import { type CommittedWrite, decodeWrite } from '#kit/mvcc/write';
 
 import { committed, lockedBy, storedValue } from './records';
 
@@ -36,22 +31,50 @@ export function recordsOf({ locks, writes, values }: RegionModel): WriteBatch {
   ];
 }
 
-export function diskOf(region: RegionModel): MemTree {
-  return MemTree.empty().apply(recordsOf(region));
-}
-
 /** A batch that turns the disk of one model into that of another. */
 export function changesBetween(before: RegionModel, after: RegionModel): WriteBatch {
   const removed = recordsOf(difference(before, after)).map(({ cf, key }) => ({ type: 'delete', cf, key }) as const);
   return [...removed, ...recordsOf(difference(after, before))];
 }
 
-/** The items of `region` that are not in `other`. Requests keep the objects of the items that they do not change. */
+/** The items of `region` that are not in `other`. It compares objects, not their fields. */
 export function difference(region: RegionModel, other: RegionModel): RegionModel {
   return {
     locks: region.locks.filter((lock) => !other.locks.includes(lock)),
     writes: region.writes.filter((write) => !other.writes.includes(write)),
     values: region.values.filter((value) => !other.values.includes(value)),
+  };
+}
+
+/** The items of both. */
+export function union(
+  region: RegionModel,
+  { locks = [], writes = [], values = [] }: Partial<RegionModel>,
+): RegionModel {
+  return {
+    locks: [...region.locks, ...locks],
+    writes: [...region.writes, ...writes],
+    values: [...region.values, ...values],
+  };
+}
+
+/** All items of a disk. */
+export function modelOf(tree: MemTree): RegionModel {
+  const decodeAll = <Item>(cf: string, decode: (entry: KeyValue) => Item): Item[] => {
+    const [cursor, items] = [tree.cursor(cf), [] as Item[]];
+    for (let entry = cursor.next(); entry !== undefined; entry = cursor.next()) items.push(decode(entry));
+    return items;
+  };
+  return {
+    locks: decodeAll('lock', ({ key, value }) => ({ key: decodeUserKey(key), ...decodeLock(value) })),
+    writes: decodeAll('write', ({ key, value }) => {
+      const { userKey, timestamp } = decodeVersionKey(key);
+      return { key: userKey, ...decodeWrite(value), commitTimestamp: timestamp };
+    }),
+    values: decodeAll('default', ({ key, value }) => {
+      const { userKey, timestamp } = decodeVersionKey(key);
+      return { key: userKey, startTimestamp: timestamp, value };
+    }),
   };
 }
 
@@ -69,6 +92,11 @@ export function lockOf({ locks }: RegionModel, key: Uint8Array): Lock | undefine
   return locks.find((lock) => equalBytes(lock.key, key));
 }
 
+/** Whether the key has the lock of the transaction with this start timestamp. */
+export function hasLock(region: RegionModel, key: Uint8Array, startTimestamp: bigint): boolean {
+  return lockOf(region, key)?.startTimestamp === startTimestamp;
+}
+
 /** The records of a key in the column family `write`, the newest first. */
 export function writesOf({ writes }: RegionModel, key: Uint8Array): readonly CommittedWrite[] {
   const ofKey = writes.filter((write) => equalBytes(write.key, key));
@@ -78,112 +106,4 @@ export function writesOf({ writes }: RegionModel, key: Uint8Array): readonly Com
 /** Returns the commit or rollback record that the transaction with this start timestamp left for a key. */
 export function writeOf(region: RegionModel, key: Uint8Array, startTimestamp: bigint): CommittedWrite | undefined {
   return writesOf(region, key).find((write) => write.startTimestamp === startTimestamp);
-}
-
-/** The value that a transaction reads if it ignores locks. */
-export function valueAt(region: RegionModel, key: Uint8Array, timestamp: bigint): Uint8Array | undefined {
-  const changes = writesOf(region, key).filter(({ kind }) => kind === WriteKind.Put || kind === WriteKind.Delete);
-  const visible = changes.find(({ commitTimestamp }) => commitTimestamp <= timestamp);
-  if (visible?.kind !== WriteKind.Put) return undefined;
-  return region.values.find((stored) => equalBytes(stored.key, key) && stored.startTimestamp === visible.startTimestamp)
-    ?.value;
-}
-
-/**
- * The reason why a key cannot be locked: another transaction's lock, or a conflicting write with this commit timestamp.
- */
-export type Obstacle = OfKey & ({ readonly lock: Lock } | { readonly conflict: bigint });
-
-export function prewrite(
-  region: RegionModel,
-  request: PrewriteRequest,
-): { readonly region: RegionModel; readonly obstacles: readonly Obstacle[] } {
-  const obstacles = request.mutations.flatMap(({ key }) => obstacleOf(region, key, request.startVersion) ?? []);
-  return { region: obstacles.length > 0 ? region : withLocks(region, request), obstacles };
-}
-
-/** The region after a prewrite that has succeeded. */
-export function withLocks(
-  region: RegionModel,
-  { mutations, primaryLock: primary, startVersion: startTimestamp, lockTtl: ttlMs }: PrewriteRequest,
-): RegionModel {
-  const lock = (before: RegionModel, { op, key, value }: Mutation): RegionModel => {
-    if (lockOf(before, key) !== undefined) return before;
-    const kind = writeKindOf(op);
-    return {
-      ...before,
-      locks: [...before.locks, { key, primary, startTimestamp, ttlMs, kind }],
-      values: kind === WriteKind.Put ? [...before.values, { key, startTimestamp, value }] : before.values,
-    };
-  };
-  return mutations.reduce(lock, region);
-}
-
-/** The records that the page lets a prewrite ignore. */
-export interface PrewriteChecks {
-  /** Whether the rollback records of other transactions are no conflict. */
-  readonly passesRollbacks?: boolean;
-  /** Whether another transaction's commit exactly at the start timestamp is no conflict. */
-  readonly passesCommitAtStart?: boolean;
-}
-
-export function obstacleOf(
-  region: RegionModel,
-  key: Uint8Array,
-  startTimestamp: bigint,
-  { passesRollbacks, passesCommitAtStart }: PrewriteChecks = {},
-): Obstacle | undefined {
-  const lock = lockOf(region, key);
-  if (lock?.startTimestamp === startTimestamp) return undefined;
-  if (lock !== undefined) return { key, lock };
-  const newest = writesOf(region, key).find(
-    (write) => !passesRollbacks || write.kind !== WriteKind.Rollback || write.startTimestamp === startTimestamp,
-  );
-  const isPassed =
-    passesCommitAtStart && newest?.commitTimestamp === startTimestamp && newest.startTimestamp < startTimestamp;
-  const isConflict = newest !== undefined && newest.commitTimestamp >= startTimestamp && !isPassed;
-  return isConflict ? { key, conflict: newest.commitTimestamp } : undefined;
-}
-
-/** @returns `undefined` if a key cannot be committed: the region stays as it is */
-export function commit(
-  region: RegionModel,
-  { startVersion, commitVersion, keys }: CommitRequest,
-): RegionModel | undefined {
-  return keys.reduce<RegionModel | undefined>(
-    (before, key) => before && commitKey(before, key, startVersion, commitVersion),
-    region,
-  );
-}
-
-function commitKey(
-  region: RegionModel,
-  key: Uint8Array,
-  startTimestamp: bigint,
-  commitTimestamp: bigint,
-): RegionModel | undefined {
-  const lock = lockOf(region, key);
-  if (lock?.startTimestamp === startTimestamp)
-    return withWrite(withoutLock(region, key), { key, kind: lock.kind, startTimestamp, commitTimestamp });
-  const write = writeOf(region, key, startTimestamp);
-  return write === undefined || write.kind === WriteKind.Rollback ? undefined : region;
-}
-
-/** Rolls back one key of a transaction that has not committed it. */
-export function rollback(region: RegionModel, key: Uint8Array, startTimestamp: bigint): RegionModel {
-  if (writeOf(region, key, startTimestamp) !== undefined) return region;
-  const isLocked = lockOf(region, key)?.startTimestamp === startTimestamp;
-  const values = region.values.filter(
-    (stored) => stored.startTimestamp !== startTimestamp || !equalBytes(stored.key, key),
-  );
-  const unlocked = isLocked ? { ...withoutLock(region, key), values } : region;
-  return withWrite(unlocked, { key, kind: WriteKind.Rollback, startTimestamp, commitTimestamp: startTimestamp });
-}
-
-function withWrite(region: RegionModel, write: OfKey & CommittedWrite): RegionModel {
-  return { ...region, writes: [...region.writes, write] };
-}
-
-function withoutLock(region: RegionModel, key: Uint8Array): RegionModel {
-  return { ...region, locks: region.locks.filter((lock) => !equalBytes(lock.key, key)) };
 }

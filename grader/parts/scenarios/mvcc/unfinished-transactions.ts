@@ -1,12 +1,11 @@
 /** Draws the states that clients leave if they stop between two keys of a transaction. */
 import type { Draws } from '#grader/parts/scenarios/draws';
+import { mustPass } from '#grader/parts/scenarios/transactions/prewrite-errors';
 import { lockOnly, prewriteOf, put, remove } from '#grader/parts/scenarios/transactions/requests';
-import { equalBytes } from '#kit/bytes';
-import type { AsyncCommitLock } from '#kit/mvcc/lock';
-import { type Write, WriteKind } from '#kit/mvcc/write';
+import { type Write, WriteKind, writeKindOf } from '#kit/mvcc/write';
 import type { PrewriteRequest } from '#kit/wire/kvrpc';
 
-import { EMPTY_REGION, type RegionModel, commit, lockOf, obstacleOf, prewrite, rollback } from './region-model';
+import { EMPTY_REGION, type RegionModel, union } from './region-model';
 import type { RunData } from './settings';
 
 /** The history is short, because a search only runs into the next key if its own key has no matching record. */
@@ -42,7 +41,7 @@ export function unfinishedTransactions(data: RunData, draws: Draws, allKeys: rea
     const commitVersion = startVersion + draws.oneOf([5n, 15n]);
     const commits = !draws.oneIn(3);
     const drawn = draws.some(allKeys, draws.between(3, allKeys.length));
-    const keys = drawn.filter((key) => !commits || obstacleOf(model, key, startVersion) === undefined);
+    const keys = drawn.filter((key) => !commits || mustPass(model, key, startVersion));
     const primary = draws.oneIn(3) ? data.key('in another region') : keys[0]!;
     // These need no draw of their own, so the setting leaves the rest of the history as it is.
     const isCopy = data.hasClusterInputs && commits && (i + drawn.length) % 3 === 0;
@@ -51,26 +50,27 @@ export function unfinishedTransactions(data: RunData, draws: Draws, allKeys: rea
       const value = data.value(draws.oneIn(6) ? '' : `v${i}.${position}`);
       const mutation = draws.oneIn(4) ? draws.oneOf([remove(key), lockOnly(key)]) : put(key, value);
       const request = prewriteOf(startVersion, [mutation], { primary, ttlMs: data.ttlMs(1 + position) });
-      if (commits || !draws.oneIn(3)) model = prewrite(model, request).region;
-
+      const wasLocked = (commits || !draws.oneIn(3)) && mustPass(model, key, startVersion);
       // A client commits the primary key before all others.
       const hasEnded = (commits && key === primary) || draws.oneIn(2);
-      if (isAsync && !hasEnded && lockOf(model, key)?.startTimestamp === startVersion) {
+
+      const [own, kind] = [{ key, startTimestamp: startVersion }, writeKindOf(mutation.op)];
+      const values = kind === WriteKind.Put ? [{ ...own, value: mutation.value }] : [];
+      if (hasEnded && commits) {
+        model = union(model, { writes: [{ ...own, kind, commitTimestamp: commitVersion }], values });
+      } else if (hasEnded) {
+        model = union(model, { writes: [{ ...own, kind: WriteKind.Rollback, commitTimestamp: startVersion }] });
+      } else if (wasLocked) {
         const secondaries = key === primary ? [...keys.slice(1), data.key('in another region')] : [];
-        model = withAsyncCommit(model, key, { minCommitTimestamp: commitVersion, secondaries });
-        asyncLocks.push({ key, request, commitVersion: commits ? commitVersion : 0n });
+        const protocol = isAsync && { asyncCommit: { minCommitTimestamp: commitVersion, secondaries } };
+        const lock = { ...own, primary: request.primaryLock, ttlMs: request.lockTtl, kind, ...protocol };
+        model = union(model, { locks: [lock], values });
+        if (isAsync) asyncLocks.push({ key, request, commitVersion: commits ? commitVersion : 0n });
       }
-      if (!hasEnded) continue;
-      if (commits) model = commit(model, { keys: [key], startVersion, commitVersion })!;
-      else model = rollback(model, key, startVersion);
     }
     if (isCopy) model = withOrigin(model, startVersion, 1 + i);
   }
   return { model, asyncLocks, timestamps: [...STARTS, END].map((timestamp) => data.timestamp(timestamp)) };
-}
-
-function withAsyncCommit(model: RegionModel, key: Uint8Array, asyncCommit: AsyncCommitLock): RegionModel {
-  return { ...model, locks: model.locks.map((lock) => (equalBytes(lock.key, key) ? { ...lock, asyncCommit } : lock)) };
 }
 
 function withOrigin(model: RegionModel, start: bigint, origin: number): RegionModel {

@@ -1,15 +1,15 @@
 import { type Data, dataBytes } from '#grader/parts/scenarios/store/simulated-raw-client';
-import { compareDisks } from '#grader/parts/scenarios/mvcc/compare-records';
 import {
   MvccRegion,
   type RequestObserver,
   describeRecords,
   describeRecordsOf,
 } from '#grader/parts/scenarios/mvcc/mvcc-region';
-import { EMPTY_REGION, modelOfKey, recordsOf, withLocks } from '#grader/parts/scenarios/mvcc/region-model';
 import type { RequestName } from '#grader/parts/scenarios/mvcc/transaction-requests';
 import { check } from '#harness/scenario/check';
 import type { ScenarioContext } from '#harness/scenario/context';
+import { copyMessage } from '#harness/simulation/network/copy-message';
+import { RunningHash } from '#harness/trace/hash';
 import type { Overlooked } from '#harness/verdict/detail';
 import type { Property } from '#harness/verdict/property';
 import type { WriteBatch } from '#kit/engine';
@@ -20,32 +20,14 @@ import { type CommitRequest, GetResponse, type KeyError, type PrewriteRequest } 
 
 import { type AnyRequest, HANDLER_OF, describeRequest, keysOf } from './any-request';
 import { ABORT, SUCCESS, printResponses, sameResponse } from './compare-responses';
+import { type ByRules, type Expectation, type ExpectedWrites, firstUnavoidable, outcomeToCompare } from './expectation';
 import { damagesData, misleadsClient } from './harm';
 import { needlessWrites } from './needless-writes';
-import { allowedErrors, missedErrors } from './prewrite-errors';
+import { judgeWrites, objectToResponse } from './request-rules';
 import { aboutRecords, aboutResponses } from './request-subjects';
 import { getAt } from './requests';
 import { compareResponses, indentedSome, shortened } from './shorten';
-
-export interface Expectation {
-  /** See `sameResponse`. */
-  readonly response: object;
-  /** The data on the disk afterwards. */
-  readonly disk: MemTree;
-  /** Another outcome that the page allows. It applies if the solution gives its response. */
-  readonly alternative?: Outcome;
-  readonly property: Property;
-  /** The property that wrong records violate. Default: `property`. */
-  readonly ofRecords?: Property;
-  /** A sentence for the failure message that explains the expected result, if it is not obvious from the request. */
-  readonly why?: string;
-  /** The keys whose records a message lists. Default: all. */
-  readonly keys?: readonly Uint8Array[];
-  /** The records that make the expected response necessary. Default: none. */
-  readonly deciding?: WriteBatch;
-}
-
-type Outcome = Pick<Expectation, 'response' | 'disk'>;
+import { listWrongChanges } from './write-rules';
 
 /** A request that was sent, and its response. */
 interface Exchange {
@@ -124,7 +106,7 @@ export class CheckedRegion {
 
   /**
    * Expects the prewrite to return `errors` and to write nothing. The page also accepts other errors, and for some
-   * records even a success: see `allowedErrors`. A case that has such a choice says so in a comment.
+   * records even a success: see `hasAllowedErrors`. A case that has such a choice says so in a comment.
    */
   async expectPrewriteRefused(
     request: PrewriteRequest,
@@ -150,7 +132,7 @@ export class CheckedRegion {
   }
 
   /** @returns the response of the solution */
-  expect(any: AnyRequest, expectation: Expectation): Promise<unknown> {
+  expect(any: AnyRequest, expectation: Expectation | ByRules): Promise<unknown> {
     const name = HANDLER_OF[any.kind];
     const send = (): Promise<unknown> => this.region.requests[name](any.request as never);
     return this.expectResponse(name, any.request, () => describeRequest(any), send, {
@@ -168,27 +150,33 @@ export class CheckedRegion {
     request: object,
     text: () => string,
     send: () => Promise<unknown>,
-    usual: Expectation,
+    usual: Expectation | ByRules,
   ): Promise<unknown> {
     const { disk: before, overlooked } = this;
     this.written = [];
     const found = await send();
     const [meanwhile, after] = [this.written, this.disk];
-    const isChosen = (outcome?: Outcome): boolean =>
-      outcome !== undefined && sameResponse(name, outcome.response, found, overlooked);
-    const isOtherPrewrite = name === 'kvPrewrite' && !isChosen(usual);
     const latched = meanwhile.length === 0 ? before : before.apply(meanwhile);
-    const other = isOtherPrewrite
-      ? allowedPrewrite(latched, request as PrewriteRequest, found, overlooked)
-      : usual.alternative;
-    const missed = isOtherPrewrite ? missedPrewrite(latched, request as PrewriteRequest, found) : undefined;
-    const expectation = { ...usual, ...(isChosen(other) ? other : missed) };
+    const outcome =
+      'response' in usual ? outcomeToCompare(usual, latched, name, request, found, overlooked) : undefined;
+    const objection = outcome ? undefined : objectToResponse(latched, { name, request }, found, overlooked);
+    // The next request may change the objects of this response, so the test keeps a copy.
+    const response = outcome?.response ?? (objection ? {} : copyMessage(found as object, new RunningHash()));
+    let expectation: ExpectedWrites;
+    if (outcome !== undefined) {
+      expectation = { ...usual, disk: outcome.disk };
+    } else {
+      const { allowed, wrong } = judgeWrites({ before: latched, after }, { name, request }, found, overlooked);
+      const isPrewrite = objection !== undefined && name === 'kvPrewrite';
+      const deciding = isPrewrite ? firstUnavoidable(latched, request as PrewriteRequest) : [];
+      expectation = { ...usual, disk: allowed, wrong, deciding };
+    }
     const exchange: Exchange = {
       text,
       before,
       latched,
-      isRight: () => sameResponse(name, expectation.response, found, overlooked),
-      print: () => printResponses(name, expectation.response, found),
+      isRight: () => objection === undefined && sameResponse(name, response, found, overlooked),
+      print: () => objection ?? printResponses(name, response, found),
       isUnsafe() {
         const disks = { before: latched, after };
         return misleadsClient(name, request, found, disks) || damagesData(name, request, disks);
@@ -217,7 +205,7 @@ export class CheckedRegion {
 
   private checkExchange(
     { text, before, latched, isRight, print, isUnsafe }: Exchange,
-    { disk, property, ofRecords = property, why, keys, deciding }: Expectation,
+    { disk, property, ofRecords = property, why, keys, wrong = [], deciding }: ExpectedWrites,
   ): void {
     const what = (): string => shortened(text());
     const when = latched === before ? 'When the request was sent' : 'When the request got its latches';
@@ -229,15 +217,15 @@ export class CheckedRegion {
       () => `${what()}.\n${compareResponses(...print())}\n${reason()}`,
       () => ({ ...aboutResponses(...print()), unsafe: isUnsafe?.() }),
     );
-    if (this.disk === disk) return;
-    const differences = compareDisks(disk, this.disk, this.overlooked);
+    if (this.disk === disk && wrong.length === 0) return;
+    const differences = listWrongChanges({ wrong, allowed: disk }, this.disk, this.overlooked);
     check(
       differences.length === 0,
       ofRecords,
       () =>
         `${what()}.\nThe response is right: ${shortened(print()[0])}. The disk is not:\n` +
         `${indentedSome(differences)}\n${reason()}`,
-      () => ({ ...aboutRecords(disk, this.disk, this.overlooked), unsafe: isUnsafe?.() }),
+      () => ({ ...aboutRecords(disk, this.disk, this.overlooked, wrong), unsafe: isUnsafe?.() }),
     );
     if (this.overlooked.includes('needless writes')) return;
     const needless = needlessWrites(before, this.disk);
@@ -265,31 +253,6 @@ function describeStart(
   const itsKeys = keys?.length === 1 ? 'its key' : 'its keys';
   const start = `${when}, ${keys === undefined ? 'the region' : itsKeys} had`;
   return records.length === 0 ? `${start} no lock and no record.` : `${start}:\n${indentedSome(records)}`;
-}
-
-/** What a prewrite that has succeeded should have answered, whichever choices it makes. See `missedErrors`. */
-function missedPrewrite(before: MemTree, request: PrewriteRequest, found: unknown): Partial<Expectation> | undefined {
-  const errors = missedErrors((key) => modelOfKey(before, key), request, found);
-  const conflict = errors?.[0]?.conflict;
-  if (conflict === undefined) return errors && { response: { errors } };
-  const { writes } = modelOfKey(before, conflict.key);
-  const conflicting = writes.filter(({ commitTimestamp }) => commitTimestamp === conflict.conflictTs);
-  return { response: { errors }, deciding: recordsOf({ ...EMPTY_REGION, writes: conflicting }) };
-}
-
-/** The response and the disk of the choice that a prewrite has made; `undefined` if the page does not allow it. */
-function allowedPrewrite(
-  before: MemTree,
-  request: PrewriteRequest,
-  found: unknown,
-  overlooked: Overlooked,
-): Outcome | undefined {
-  const errors = allowedErrors((key) => modelOfKey(before, key), request, found, overlooked);
-  if (errors === undefined) return undefined;
-  const writes = (errors.length > 0 ? [] : request.mutations).flatMap((mutation) =>
-    recordsOf(withLocks(modelOfKey(before, mutation.key), { ...request, mutations: [mutation] })),
-  );
-  return { response: { errors }, disk: before.apply(writes) };
 }
 
 /** @param needless the writes that changed nothing, as returned by `needlessWrites` */

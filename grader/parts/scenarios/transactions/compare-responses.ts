@@ -92,6 +92,14 @@ export function printFields<Value>(
   return printBoth(left, right, (fields) => print(fields === left ? expected : found));
 }
 
+/** What a rule requires, and what a solution has done instead. */
+export type Objection = [expected: string, found: string];
+
+/** Long keys and values are shortened. If that makes the texts equal, this adds where two of their parts differ. */
+export function printApart(texts: Objection, expectedPart: unknown, foundPart: unknown): Objection {
+  return texts[0] === texts[1] ? printBoth(expectedPart, foundPart, () => texts[0]) : texts;
+}
+
 export function sameResponse(
   name: RequestName,
   expected: object,

@@ -2,10 +2,11 @@ import { compareDisks } from '#grader/parts/scenarios/mvcc/compare-records';
 import { committedPut, lockedBy, removedValue, rolledBack, storedValue } from '#grader/parts/scenarios/mvcc/records';
 import { modelOfKey } from '#grader/parts/scenarios/mvcc/region-model';
 import type { Overlooked } from '#harness/verdict/detail';
+import { bytesOf } from '#kit/bytes';
 import { MemTree } from '#kit/engines/mem-tree';
-import { aborted } from '#kit/mvcc/key-errors';
+import { aborted, locked } from '#kit/mvcc/key-errors';
 
-import { allowedErrors, prewriteErrors } from './prewrite-errors';
+import { hasAllowedErrors } from './prewrite-errors';
 import { prewriteOf, remove } from './requests';
 
 const DISK = MemTree.empty().apply([
@@ -30,7 +31,9 @@ test.each([
 
 const REQUEST = prewriteOf(7n, ['a', 'b'].map(remove));
 const regionOf = (key: Uint8Array) => modelOfKey(DISK, key);
-const [LOCK, CONFLICT] = prewriteErrors(regionOf, REQUEST);
+const at = (conflictTs: bigint) => ({ conflict: { conflictTs } });
+const lockError = (disk: MemTree, key: string) => locked(bytesOf(key), modelOfKey(disk, bytesOf(key)).locks[0]!);
+const [LOCK, CONFLICT] = [lockError(DISK, 'a'), at(9n)];
 const TESTS: Overlooked[] = [[], ['fields of errors']];
 
 test.each([
@@ -38,13 +41,13 @@ test.each([
   ['one of its errors', [CONFLICT], [0, 1]],
   ['another conflictTs', [LOCK, { conflict: { conflictTs: 8n } }], [1]],
   ['a text beside a lock', [{ ...LOCK, retryable: 'locked' }, CONFLICT], [1]],
-  ['another TTL of a lock', [{ locked: { ...LOCK!.locked, lockTtl: 1 } }, CONFLICT], []],
+  ['another TTL of a lock', [{ locked: { ...LOCK.locked, lockTtl: 1 } }, CONFLICT], []],
   ['another kind of error', [LOCK, aborted('conflict')], []],
   ['one error twice', [LOCK, LOCK], []],
   ['no error', [], []],
   ['no list', undefined, []],
 ])('a prewrite with %s passes only the tests that allow or overlook it', (_, errors, passed) => {
-  const passes = (i: number) => allowedErrors(regionOf, REQUEST, { errors }, TESTS[i]) !== undefined;
+  const passes = (i: number) => hasAllowedErrors(regionOf, REQUEST, { errors }, TESTS[i]);
   expect([...TESTS.keys()].filter(passes)).toEqual(passed);
 });
 
@@ -52,8 +55,8 @@ test('a prewrite may report some of its errors, in any order', () => {
   const disk = DISK.apply([lockedBy('d', 4n)]);
   const regionOfKey = (key: Uint8Array) => modelOfKey(disk, key);
   const request = prewriteOf(7n, ['a', 'b', 'd'].map(remove));
-  const [first, , last] = prewriteErrors(regionOfKey, request);
-  expect(allowedErrors(regionOfKey, request, { errors: [last, first] })).toEqual([last, first]);
+  const [first, last] = [lockError(disk, 'a'), lockError(disk, 'd')];
+  expect(hasAllowedErrors(regionOfKey, request, { errors: [last, first] })).toBe(true);
 });
 
 test('a prewrite may make another choice for each key, even if its conflicts name no key', () => {
@@ -65,9 +68,8 @@ test('a prewrite may make another choice for each key, even if its conflicts nam
   ]);
   const regionOfKey = (key: Uint8Array) => modelOfKey(disk, key);
   const request = prewriteOf(7n, ['a', 'b', 'c', 'd'].map(remove));
-  const [lockOfA, lockOfB] = prewriteErrors(regionOfKey, request);
-  const at = (conflictTs: bigint) => ({ conflict: { conflictTs } });
-  const isAllowed = (...errors: unknown[]) => allowedErrors(regionOfKey, request, { errors }) !== undefined;
+  const [lockOfA, lockOfB] = [lockError(disk, 'a'), lockError(disk, 'b')];
+  const isAllowed = (...errors: unknown[]) => hasAllowedErrors(regionOfKey, request, { errors });
   expect(isAllowed(at(12n), lockOfA, at(11n), at(9n))).toBe(true);
   expect(isAllowed(at(12n), lockOfA, lockOfB)).toBe(false);
   expect(isAllowed(at(11n), at(11n), at(9n))).toBe(false);

@@ -1,6 +1,6 @@
 /**
  * Decides whether a request that has failed a check has also done harm: see `Diagnosis.unsafe`. The rules use the
- * solution's own disk, not the model, because a solution that safely refuses a request no longer has the model's data.
+ * solution's own disk, because a solution that safely refuses a request no longer has the expected data.
  */
 import { recordsNotIn } from '#grader/parts/scenarios/mvcc/compare-records';
 import { StoredKey } from '#grader/parts/scenarios/mvcc/stored-key';

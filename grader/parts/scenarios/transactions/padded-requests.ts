@@ -11,10 +11,13 @@ import { padding } from '#harness/scenario/padding';
 import type { WriteBatch } from '#kit/engine';
 import type { MvccStore } from '#kit/mvcc/mvcc-transaction';
 
-import type { CheckedRegion, Expectation } from './checked-region';
+import type { CheckedRegion } from './checked-region';
 import { sameResponse } from './compare-responses';
+import type { Expectation } from './expectation';
 
-export interface PaddedExpectation extends Pick<Expectation, 'response' | 'property' | 'why'> {
+export interface PaddedExpectation extends Pick<Expectation, 'property' | 'why'> {
+  /** Default: the rules judge the response and the writes. */
+  readonly response?: object;
   /** A failure lists the records of those that are not padding. */
   readonly keys: readonly PaddedKey[];
   /** Operations that produce the expected records. Default: the request writes nothing. */
@@ -31,9 +34,10 @@ export async function expectAmongPadding<Name extends RequestName>(
   region: CheckedRegion,
   name: Name,
   request: Parameters<TransactionRequests[Name]>[0],
-  { keys, writes = [], meanwhile = [], ...expected }: PaddedExpectation,
+  { keys, writes = [], meanwhile = [], response: wanted, ...expected }: PaddedExpectation,
 ): Promise<unknown> {
   const batchesBefore = region.region.batches;
+  const disk = meanwhile.length + writes.length === 0 ? region.disk : region.disk.apply([...meanwhile, ...writes]);
   const response = await region.expectResponse(
     name,
     request,
@@ -41,7 +45,7 @@ export async function expectAmongPadding<Name extends RequestName>(
     () => sendWithWriteBeforeLatches(region, name, request, meanwhile),
     {
       ...expected,
-      disk: meanwhile.length + writes.length === 0 ? region.disk : region.disk.apply([...meanwhile, ...writes]),
+      ...(wanted && { response: wanted, disk }),
       keys: keys.filter(({ isPadding }) => !isPadding).map(({ key }) => key),
     },
   );

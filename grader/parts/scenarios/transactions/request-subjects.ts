@@ -8,6 +8,8 @@ import type { CheckSubject, ComparedValues } from '#harness/verdict/subject';
 import type { MemTree } from '#kit/engines/mem-tree';
 import { describeKey, describeRecord } from '#kit/store/describe-record';
 
+import type { EntryCheck } from './write-rules';
+
 /** @param expected a described response, whose parts are separated by semicolons */
 export function aboutResponses(expected: string, found: string): CheckSubject {
   const [wanted, actual] = [expected.split('; '), found.split('; ')];
@@ -18,14 +20,22 @@ export function aboutResponses(expected: string, found: string): CheckSubject {
   };
 }
 
-export function aboutRecords(expected: MemTree, found: MemTree, overlooked: Overlooked): CheckSubject {
+/** @param wrong further entries, which break a rule */
+export function aboutRecords(
+  expected: MemTree,
+  found: MemTree,
+  overlooked: Overlooked,
+  wrong: readonly EntryCheck[] = [],
+): CheckSubject {
   const { missing, unexpected } = differingRecords(expected, found, overlooked);
   const onlyFound = unexpected.filter(({ cf, key }) => expected.shared(cf, key) === undefined);
-  const comparison = [...missing, ...onlyFound].flatMap(({ cf, key }): ComparedValues[] => {
+  const broken = wrong.flatMap((each) => compareValues(...each.print(), describeKey(each.cf, each.key)));
+  const changed = [...missing, ...onlyFound].flatMap(({ cf, key }): ComparedValues[] => {
     const texts = printBoth(expected.shared(cf, key), found.shared(cf, key), (value) => printValue(cf, key, value));
     return compareValues(...texts, describeKey(cf, key));
   });
-  const [first] = [...missing, ...onlyFound];
+  const comparison = [...broken, ...changed];
+  const [first] = [...wrong, ...missing, ...onlyFound];
   return { rejects: 'answer', comparison, key: first && recordFacts(first.cf, first.key, undefined).keys?.[0] };
 }
 
