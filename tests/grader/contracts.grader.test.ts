@@ -16,7 +16,7 @@ import { generateMutants } from '#tools/mutation-testing/generated/generate';
 import { readHarmless } from '#tools/mutation-testing/generated/harmless';
 
 import { alarmsOf, foldersIn } from './contract-alarms';
-import { variedSolutions, withVariations } from './variations';
+import { isScripted, variedSolutions, withVariations } from './variations';
 
 jest.setTimeout(900_000);
 
@@ -36,7 +36,7 @@ test('each function that students must write has a contract', () => {
 });
 
 function methodsFor(part: Part) {
-  const hasScripted = testsOf(part, EDITION).some((test) => test.kind === 'simulated' && test.method === 'scripted');
+  const hasScripted = testsOf(part, EDITION).some(({ id }) => isScripted(id));
   return [hasScripted ? 'scripted' : 'simulation'] as const;
 }
 
