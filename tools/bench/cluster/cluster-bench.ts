@@ -127,8 +127,9 @@ export class ClusterBench {
   private async startCluster(basePort: number): Promise<Candidate[]> {
     const { signal } = this.ending;
     const program = storeProgram('reference', { execArgv: this.options.execArgv });
+    const directory = join(this.directory, 'typekv');
     const cluster = await makeDividedCluster({
-      directory: join(this.directory, 'typekv'),
+      directory,
       stores: STORES,
       starts: REGION_STARTS,
       basePort,
@@ -137,7 +138,7 @@ export class ClusterBench {
     signal.throwIfAborted();
     this.closers.push(() => cluster.stop());
     await cluster.start();
-    const leaders = new FixedLeaders(cluster, REGION_STARTS, signal);
+    const leaders = new FixedLeaders(cluster, directory, REGION_STARTS, signal);
     await leaders.place();
     this.targets.typekv = typekvTarget(cluster, leaders);
     const client = new ClusterClient(cluster.record);

@@ -31,7 +31,7 @@ test('leaders go to their places, a window with an election does not count, and 
   });
   try {
     await cluster.start();
-    const leaders = new FixedLeaders(cluster, starts, new AbortController().signal);
+    const leaders = new FixedLeaders(cluster, directory, starts, new AbortController().signal);
     // The scheduler may still carry out a transfer that it planned before the leaders were even.
     const settled = (): Promise<unknown> =>
       until('no window counts', async () => {

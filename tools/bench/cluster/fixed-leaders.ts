@@ -2,6 +2,8 @@
  * Keeps the leaders of a benchmark's cluster on the same stores in every run. Elections choose them by chance, and the
  * rates depend on that choice: a store that is the scheduler and leads a region gets its timestamps without a call.
  */
+import { join } from 'node:path';
+
 import { GROUP_REGION_ID, groupRegion } from '#cluster/scheduler-group/group-region';
 import { makeMessage } from '#kit/raft/message';
 import { peerOnStore } from '#kit/store/region';
@@ -9,6 +11,7 @@ import type { Region } from '#kit/wire/meta';
 import { MessageType } from '#kit/wire/raft';
 import { RaftMessage } from '#kit/wire/raft-server';
 import { until } from '#operations/torture/machines/commands';
+import { HistoryFile } from '#server/directory/history-file';
 import { identityOf, securityOf } from '#server/directory/network-record';
 import { GrpcTransport } from '#server/grpc/raft/grpc-transport';
 import type { LocalCluster } from '#server/supervisor/local-cluster';
@@ -34,11 +37,13 @@ export class FixedLeaders {
    * The first store is the scheduler, and the regions go round-robin from the second store on. That is typical: two of
    * three regions are led by another store than the scheduler. It is also even, so the scheduler does not change it.
    *
+   * @param directory that of the cluster
    * @param starts the start keys with which `makeDividedCluster` has created the cluster
    * @param signal ends the wait for the leaders
    */
   constructor(
     private readonly cluster: Pick<LocalCluster, 'record' | 'inspect'>,
+    private readonly directory: string,
     starts: Keys,
     private readonly signal: AbortSignal,
   ) {
@@ -67,20 +72,30 @@ export class FixedLeaders {
   /** Moves the leaders to their places, and waits until all are there. */
   async place(): Promise<ClusterState> {
     const { record } = this.cluster;
-    const transport = new GrpcTransport(record.addresses, {
-      security: securityOf(record),
-      cluster: identityOf(record),
-    });
+    const access = { security: securityOf(record), cluster: identityOf(record) };
+    const transports = new Map<string, GrpcTransport>();
+    const send = (message: RaftMessage): void => {
+      // A store accepts messages only from a run of another store that it has met, so they are sent in its name.
+      const { storeId } = message.fromPeer!;
+      const history = new HistoryFile(join(this.directory, `store-${message.toPeer!.storeId}`));
+      history.load();
+      const run = history.markOf(storeId)?.run;
+      if (run === undefined) return;
+      const sender = { storeId, address: record.addresses.get(storeId)!, run };
+      transports
+        .getOrInsertComputed(run, () => new GrpcTransport(record.addresses, { ...access, sender }))
+        .send(message);
+    };
     return until('the leaders do not move to their places', async () => {
       this.signal.throwIfAborted();
       const state = await this.inspect();
       const misplaced = this.places.filter(({ region, storeId }) => state.leaders.get(region.id)?.storeId !== storeId);
       for (const place of misplaced) {
         const leader = state.leaders.get(place.region.id);
-        if (leader !== undefined) transport.send(transferRequest(place, leader.storeId, leader.term));
+        if (leader !== undefined) send(transferRequest(place, leader.storeId, leader.term));
       }
       return misplaced.length === 0 && state;
-    }).finally(() => transport.close());
+    }).finally(() => transports.forEach((transport) => transport.close()));
   }
 
   private async inspect(): Promise<ClusterState> {

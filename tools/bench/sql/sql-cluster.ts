@@ -34,7 +34,7 @@ export class SqlCluster {
 
   /** Call it after `start`. */
   fixedLeaders(signal: AbortSignal): FixedLeaders {
-    return new FixedLeaders(this.cluster!, STARTS, signal);
+    return new FixedLeaders(this.cluster!, this.directory, STARTS, signal);
   }
 
   /** Completes when all processes have ended. */
