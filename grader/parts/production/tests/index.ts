@@ -2,10 +2,13 @@
 import { COVERAGE_POINTS, FEED_POINTS, LARGE_REQUEST_POINTS, LOAD_POINTS, SQL_POINTS } from '#cluster/coverage';
 import { gradedTest } from '#grader/catalogue/define-test';
 import type { GradedTest } from '#grader/catalogue/graded-test';
+import { millWheel } from '#grader/parts/scenarios/references';
 import { ALL_FAULTS, withFurtherFaults } from '#grader/parts/scenarios/store/faults';
 import { LINEARIZABILITY, STORE_DEFAULTS } from '#grader/parts/scenarios/store/store-defaults';
 
 import { BOOKING_COVERAGE, runBookings } from './booking-run';
+import { runBusyFeed } from './busy-feed-run';
+import { runConstantReads } from './constant-reads-run';
 import { runExchange } from './exchange-run';
 import { FAILOVER_COVERAGE, runFailover } from './failover-run';
 import { FEED_COVERAGE } from './feed-workload';
@@ -247,6 +250,24 @@ export const tests: readonly GradedTest[] = [
     docsAnchor: 'the-production-suite',
     coveragePoints: SLEEPING_LEADER_COVERAGE,
     run: runSleepingLeader,
+  }),
+  gradedTest('production', 'constant-reads', {
+    ...STORE_DEFAULTS,
+    title: 'A follower that has missed the last append catches up, although reads never pause',
+    points: 0,
+    seeds: 1,
+    references: 'Ongaro, Consensus: Bridging Theory and Practice (2014), section 6.4',
+    docsAnchor: 'the-production-suite',
+    run: runConstantReads,
+  }),
+  gradedTest('production', 'busy-feed', {
+    ...STORE_DEFAULTS,
+    title: 'The change feed delivers every transaction while the peers apply several commands in one round',
+    points: 0,
+    seeds: 1,
+    references: millWheel('exactly-once delivery'),
+    docsAnchor: 'the-production-suite',
+    run: runBusyFeed,
   }),
   gradedTest('production', 'load', {
     ...STORE_DEFAULTS,
