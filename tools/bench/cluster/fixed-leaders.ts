@@ -82,9 +82,8 @@ export class FixedLeaders {
       const run = history.markOf(storeId)?.run;
       if (run === undefined) return;
       const sender = { storeId, address: record.addresses.get(storeId)!, run };
-      transports
-        .getOrInsertComputed(run, () => new GrpcTransport(record.addresses, { ...access, sender }))
-        .send(message);
+      if (!transports.has(run)) transports.set(run, new GrpcTransport(record.addresses, { ...access, sender }));
+      transports.get(run)!.send(message);
     };
     return until('the leaders do not move to their places', async () => {
       this.signal.throwIfAborted();

@@ -1,5 +1,7 @@
 import { blame } from '#grader/diagnosis/contracts/breach';
 import type { Call, Clause, Contracts, Values } from '#grader/diagnosis/contracts/contract';
+import { lockIn, recordsIn, valueIn } from '#grader/parts/scenarios/mvcc/read-records';
+import { describeKey, showLock, showRecord, showWrite } from '#grader/parts/scenarios/mvcc/show-keys';
 import { equalValues, printBoth } from '#harness/checkers/difference';
 import { attempt } from '#harness/trace/attempt';
 import { printBytes } from '#kit/bytes';
@@ -16,8 +18,6 @@ import type * as Mvcc from '#labs/lab4a/mvcc';
 
 import { type ReadEntry, checkReads } from './observed-reads';
 import { showRow } from './show-comparison';
-import { describeKey, showLock, showRecord, showWrite } from './show-keys';
-import { lockIn, recordsIn, valueIn } from './stored-keys';
 
 const RETURNS_LOCK: Clause = {
   broken: 'did not return the lock that the key has in the snapshot',

@@ -4,9 +4,9 @@ import type { Call, Clause, Values } from '#grader/diagnosis/contracts/contract'
 import { showStoredKey, showStoredValue } from '#grader/parts/lab4a/contracts/mvcc';
 import { checkReads } from '#grader/parts/lab4a/contracts/observed-reads';
 import { showRow, showSafely } from '#grader/parts/lab4a/contracts/show-comparison';
-import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
-import { lockIn, recordsIn } from '#grader/parts/lab4a/contracts/stored-keys';
 import { isGarbage } from '#grader/parts/scenarios/mvcc/compare-records';
+import { lockIn, recordsIn } from '#grader/parts/scenarios/mvcc/read-records';
+import { describeKey } from '#grader/parts/scenarios/mvcc/show-keys';
 import { printResponses, sameResponse } from '#grader/parts/scenarios/transactions/compare-responses';
 import { type EntryCheck, type WriteRule, isExcused } from '#grader/parts/scenarios/transactions/write-rules';
 import { equalValues } from '#harness/checkers/difference';

@@ -1,5 +1,5 @@
 import { type Clause, type Contracts, underCourseRule } from '#grader/diagnosis/contracts/contract';
-import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
+import { describeKey } from '#grader/parts/scenarios/mvcc/show-keys';
 import { StoredKey } from '#grader/parts/scenarios/mvcc/stored-key';
 import { type Read, isStopped, namesLock, objectToGet } from '#grader/parts/scenarios/transactions/read-rules';
 import { printEnds } from '#kit/print-ends';

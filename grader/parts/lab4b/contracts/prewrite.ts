@@ -1,9 +1,9 @@
 import type { Breach } from '#grader/diagnosis/contracts/breach';
 import { type Clause, type Contracts, underCourseRule } from '#grader/diagnosis/contracts/contract';
 import { showSafely } from '#grader/parts/lab4a/contracts/show-comparison';
-import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
 import { showList } from '#grader/diagnosis/contracts/values';
 import { hasLock, modelOfKey } from '#grader/parts/scenarios/mvcc/region-model';
+import { describeKey } from '#grader/parts/scenarios/mvcc/show-keys';
 import { describeAnswer, describeError } from '#grader/parts/scenarios/transactions/describe-responses';
 import {
   describeObstacle,

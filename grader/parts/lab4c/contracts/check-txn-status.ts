@@ -1,9 +1,9 @@
 import type { Clause, Contracts } from '#grader/diagnosis/contracts/contract';
 import { showSafely } from '#grader/parts/lab4a/contracts/show-comparison';
-import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
 import { type Progress, findWrongChange, isCommitted, progressOn } from '#grader/parts/lab4b/contracts/changes';
 import { checkRequest } from '#grader/parts/lab4b/contracts/requests';
 import { modelOfKey } from '#grader/parts/scenarios/mvcc/region-model';
+import { describeKey } from '#grader/parts/scenarios/mvcc/show-keys';
 import { checkStatus } from '#grader/parts/scenarios/transactions/request-rules';
 import { printEnds } from '#kit/print-ends';
 import { decomposeTimestamp, printTimestamp } from '#kit/timestamp';

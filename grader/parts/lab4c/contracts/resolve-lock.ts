@@ -1,5 +1,4 @@
 import type { Clause, Contracts } from '#grader/diagnosis/contracts/contract';
-import { entriesIn, lockIn } from '#grader/parts/lab4a/contracts/stored-keys';
 import {
   type Promised,
   findWrongChange,
@@ -10,6 +9,7 @@ import {
 import { checkCommit } from '#grader/parts/lab4b/contracts/commit';
 import { checkRequest } from '#grader/parts/lab4b/contracts/requests';
 import { showList } from '#grader/diagnosis/contracts/values';
+import { entriesIn, lockIn } from '#grader/parts/scenarios/mvcc/read-records';
 import { SUCCESS } from '#grader/parts/scenarios/transactions/compare-responses';
 import type { PeekedReader } from '#harness/simulation/disk/peek';
 import { keyId } from '#kit/bytes';

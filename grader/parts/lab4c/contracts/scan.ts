@@ -1,9 +1,9 @@
 import { type Clause, type Contracts, type Values, underCourseRule } from '#grader/diagnosis/contracts/contract';
 import { showSafely } from '#grader/parts/lab4a/contracts/show-comparison';
-import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
-import { lockIn, recordsIn } from '#grader/parts/lab4a/contracts/stored-keys';
 import { DESCRIBES_LOCK, IGNORES_LATER_LOCK, REPORTS_LOCK, misdescribesLock } from '#grader/parts/lab4b/contracts/get';
 import { checkRequest } from '#grader/parts/lab4b/contracts/requests';
+import { lockIn, recordsIn } from '#grader/parts/scenarios/mvcc/read-records';
+import { describeKey } from '#grader/parts/scenarios/mvcc/show-keys';
 import { StoredKey } from '#grader/parts/scenarios/mvcc/stored-key';
 import { describePair } from '#grader/parts/scenarios/transactions/describe-responses';
 import {

@@ -1,8 +1,8 @@
 import type { Clause, Contracts } from '#grader/diagnosis/contracts/contract';
 import { checkReads } from '#grader/parts/lab4a/contracts/observed-reads';
-import { describeKey } from '#grader/parts/lab4a/contracts/show-keys';
-import { firstKeyIn } from '#grader/parts/lab4a/contracts/stored-keys';
 import { PASSES_READ_ERRORS } from '#grader/parts/lab4b/contracts/requests';
+import { firstKeyIn } from '#grader/parts/scenarios/mvcc/read-records';
+import { describeKey } from '#grader/parts/scenarios/mvcc/show-keys';
 import { printEnds } from '#kit/print-ends';
 import type * as Scanner from '#labs/lab4c/scanner';
 

@@ -1,5 +1,5 @@
 /** Checks what a get or a scan has returned against the data that it has read. */
-import { firstKeyIn, lockIn, valueIn } from '#grader/parts/lab4a/contracts/stored-keys';
+import { firstKeyIn, lockIn, valueIn } from '#grader/parts/scenarios/mvcc/read-records';
 import { equalValues } from '#harness/checkers/difference';
 import type { PeekedReader } from '#harness/simulation/disk/peek';
 import type { Overlooked } from '#harness/verdict/detail';

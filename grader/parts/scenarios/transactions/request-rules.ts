@@ -2,7 +2,7 @@
  * Judges one request that has run alone: by the disk before it, its response, and the disk after it. Students get this
  * file, so it only finds faults in an answer, and never makes one.
  */
-import { entriesIn } from '#grader/parts/lab4a/contracts/stored-keys';
+import { entriesIn } from '#grader/parts/scenarios/mvcc/read-records';
 import { type RegionModel, hasLock, lockOf, modelOfKey, writeOf } from '#grader/parts/scenarios/mvcc/region-model';
 import type { AnyFields } from '#grader/parts/scenarios/mvcc/situations';
 import type { RequestName } from '#grader/parts/scenarios/mvcc/transaction-requests';
@@ -161,7 +161,7 @@ function objectToStatus(disk: MemTree, request: AnyFields, found: unknown): Obje
 }
 
 export interface FieldCheck {
-  readonly field: keyof CheckTxnStatusResponse;
+  readonly field: 'lockTtl' | 'commitVersion' | 'action';
   readonly isRight: boolean;
   /** Describes what the field must be. */
   readonly required: string;

@@ -1,6 +1,6 @@
 /** Checks the entries that a request has left on a key that it had to lock, commit or roll back. */
-import { showLock, showWrite } from '#grader/parts/lab4a/contracts/show-keys';
 import { compareDisks, isGarbage } from '#grader/parts/scenarios/mvcc/compare-records';
+import { showLock, showWrite } from '#grader/parts/scenarios/mvcc/show-keys';
 import { isSame } from '#harness/checkers/store/compare-data';
 import type { Overlooked } from '#harness/verdict/detail';
 import { printBytes } from '#kit/bytes';

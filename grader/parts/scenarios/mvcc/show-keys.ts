@@ -1,4 +1,4 @@
-/** Prints the locks and records of user keys for the messages of contracts. */
+/** Prints the locks and records of user keys for the messages of contracts and rules. */
 import { showList } from '#grader/diagnosis/contracts/values';
 import type { MemTree } from '#kit/engines/mem-tree';
 import type { Lock } from '#kit/mvcc/lock';
@@ -6,7 +6,7 @@ import { type CommittedWrite, type Write, WriteKind } from '#kit/mvcc/write';
 import { printEnds } from '#kit/print-ends';
 import { printTimestamp } from '#kit/timestamp';
 
-import { lockIn, recordsIn } from './stored-keys';
+import { lockIn, recordsIn } from './read-records';
 
 /** `"k" has no lock and the records (at 9: Put by 7), (at 5: Rollback by 5).` */
 export function describeKey(tree: MemTree, key: Uint8Array): string {
