@@ -8,12 +8,8 @@ export interface StorePeer {
 
 /** The peers of the known regions by their stores. It includes the stores that have only counters. */
 export function peersByStore({ regions, counters }: ClusterInfo): ReadonlyMap<number, readonly StorePeer[]> {
-  const stores = new Map<number, StorePeer[]>();
-  for (const info of regions.all())
-    for (const { id, storeId } of info.region.peers) {
-      if (!stores.has(storeId)) stores.set(storeId, []);
-      stores.get(storeId)!.push({ id, info });
-    }
+  const peers = [...regions.all()].flatMap((info) => info.region.peers.map((peer) => ({ ...peer, info })));
+  const stores = Map.groupBy(peers, ({ storeId }) => storeId);
   for (const storeId of counters.keys()) if (!stores.has(storeId)) stores.set(storeId, []);
   return stores;
 }
