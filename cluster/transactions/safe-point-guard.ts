@@ -68,7 +68,8 @@ export class SafePointGuard {
   }
 
   /**
-   * A timestamp above which nothing was collected from the snapshots that were taken so far in this term. It never waits.
+   * A timestamp above which nothing was collected from the snapshots that were taken so far in this term. It never
+   * waits.
    * @returns `undefined` until the scheduler has answered
    */
   knownIn(leadership: Leadership): bigint | undefined {

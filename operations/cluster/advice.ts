@@ -43,8 +43,8 @@ function describeContradiction(status: ClusterStatus): string[] {
   if (witnesses.length === 0) return [];
   const names = nameStores(witnesses);
   return [
-    `If the copy has run since it was restored, without ${names}, then the other stores may lack acknowledged writes, ` +
-      'and the replicas may contradict each other.',
+    `If the copy has run since it was restored, without ${names}, ` +
+      'then the other stores may lack acknowledged writes, and the replicas may contradict each other.',
     'In that case, stop all machines now, and run npx typekv cluster recover on one of them:',
     `- on the machine of ${names}, to save the writes from before the restore;`,
     '- or on the machine of another store, to save the writes since then.',

@@ -26,8 +26,8 @@ export class DumpReader {
   private schema: ExportedSchema | undefined;
 
   /**
-   * The entries of a whole export, each with the number of its line. A schema in parts comes as one entry, with the line
-   * of its last part.
+   * The entries of a whole export, each with the number of its line. A schema in parts comes as one entry, with the
+   * line of its last part.
    * @throws UsageError at the first line that is wrong, or if the export is not complete
    */
   async *read(source: AsyncIterable<Uint8Array>): AsyncGenerator<NumberedEntry> {

@@ -52,7 +52,9 @@ export function isMark(found: unknown): found is Mark {
   return typeof run === 'string' && /^[0-9a-f]{16}$/.test(run) && Number.isSafeInteger(count);
 }
 
-/** The history of a store that runs. Each change is durable when its promise resolves, or rejects with a `DiskError`. */
+/**
+ * The history of a store that runs. Each change is durable when its promise resolves, or rejects with a `DiskError`.
+ */
 export class HistoryFile {
   readonly run: string = randomBytes(8).toString('hex');
   private content: Content = emptyContent();

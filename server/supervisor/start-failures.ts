@@ -87,8 +87,8 @@ export function checkFolders(storeId: number, directory: string, record: Cluster
 
 const ABOUT_OLD_COPY =
   'With an older copy, a store could vote twice, and acknowledged writes could be lost. If you have its latest ' +
-  'folders or directory, move them back. Otherwise, the store must be replaced. A backup works only if you restore the whole ' +
-  'directories of all machines together.';
+  'folders or directory, move them back. Otherwise, the store must be replaced. ' +
+  'A backup works only if you restore the whole directories of all machines together.';
 
 function isOwnOldCopy(folder: string, storeId: number, record: ClusterFile): boolean {
   try {

@@ -1,7 +1,7 @@
 /**
  * Nodes load a version of the schema at different times. If a name has another meaning in that version, a client could
- * see the new table on one server, and afterwards the old one on another. So the version **blocks** the name: statements
- * wait for the next version, which comes when no node can use the old meaning any more.
+ * see the new table on one server, and afterwards the old one on another. So the version **blocks** the name:
+ * statements wait for the next version, which comes when no node can use the old meaning any more.
  */
 import { type Schema, type UndoJob, type View, findJob } from '#kit/sql/schema';
 import type { Table } from '#kit/sql/table';

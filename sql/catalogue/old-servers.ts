@@ -1,6 +1,6 @@
 /**
- * Refuses SQL servers that are older than 0.12.0. Such a server cannot end an open-ended lease, so it would wait forever
- * for a server that has died. It also lacks what protects the locks and counters of a paused server.
+ * Refuses SQL servers that are older than 0.12.0. Such a server cannot end an open-ended lease, so it would wait
+ * forever for a server that has died. It also lacks what protects the locks and counters of a paused server.
  *
  * It knows no check that would stop it, so the others refuse: they do not start, and begin no schema change and no
  * import. It may start at any time, so each of these reads the leases again.

@@ -91,7 +91,7 @@ test('an empty part is deleted', async () => {
   expect(await keys()).toEqual(['', '/tables/0']);
 });
 
-test('a large schema stays one value while a server of 0.12.0 runs, and is converted after it has stopped', async () => {
+test('a large schema stays one value while a server of 0.12.0 runs, and is converted after its stop', async () => {
   const { clock, first, run, pass, keys } = await setUp();
   const upkeep = new SchemaUpkeep(new SchemaNode(first.client, clock), () => undefined);
   await clock.run(upkeep.start());

@@ -10,7 +10,9 @@ type Compile = (node: ExpressionNode, context: CompileContext) => Expression;
 
 let sharedBudget: PlanningBudget<Expression> | undefined;
 
-/** Defaults and checks are compiled without a session. All that a definition compiles without waiting share a budget. */
+/**
+ * Defaults and checks are compiled without a session. All that a definition compiles without waiting share a budget.
+ */
 function budgetWithoutSession(): PlanningBudget<Expression> {
   if (sharedBudget === undefined) void Promise.resolve().then(() => (sharedBudget = undefined));
   return (sharedBudget ??= new PlanningBudget());

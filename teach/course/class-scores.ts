@@ -75,7 +75,8 @@ export function withScores(
 }
 
 /**
- * Decides on the students without a hand-in. That depends on all rows of the folder, also on those that a regrade keeps.
+ * Decides on the students without a hand-in. That depends on all rows of the folder, also on those that a regrade
+ * keeps.
  *
  * @param stored the rows before this run. A stored score stays in its row, and is withheld while it is not confirmed
  */

@@ -107,8 +107,8 @@ function checkAtEnd(played: PlayedTerm): void {
 }
 
 /**
- * The doubtful scores are exactly the zeros on work, and those with other seeds. The list of missing work is that of the
- * model. None of these is in a file to import.
+ * The doubtful scores are exactly the zeros on work, and those with other seeds. The list of missing work is that of
+ * the model. None of these is in a file to import.
  */
 function confirmAll(played: PlayedTerm): ReturnType<PlayedTerm['term']> {
   const { model } = played;

@@ -89,7 +89,10 @@ export function gradingRemarks({ rows, columns }: TermTable): string[] {
   });
 }
 
-/** Says who has left the roster, whose work is a draft, and which folders show scores that the course file no longer gives. */
+/**
+ * Says who has left the roster, whose work is a draft, and which folders show scores that the course file no longer
+ * gives.
+ */
 export function termRemarks({ rows, columns }: TermTable): string[] {
   const drafts = columns.flatMap(({ assignment }, i) => {
     const authors = rows.filter(({ cells }) => testedWork(cells[i]!)?.row.isDraft === true);

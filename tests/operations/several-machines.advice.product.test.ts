@@ -259,7 +259,7 @@ describe('three machines, of which one is restored from a copy', () => {
     await untilReplicated('a', 3);
   });
 
-  test('if the copy has run before its only witness returns, it stops, and a recovery there has the write', async () => {
+  test('a copy that has run before its only witness returns stops, and a recovery there has the write', async () => {
     await start('a', 'c');
     await forgetWrite();
     await start('b', 'c');

@@ -125,8 +125,8 @@ export class KnownStore {
 }
 
 /**
- * Makes calls without an effect, to find out who answers. Returns an error for a refusal, for no answer, and for a store
- * that is too old: it would ignore fields of our requests.
+ * Makes calls without an effect, to find out who answers. Returns an error for a refusal, for no answer, and for a
+ * store that is too old: it would ignore fields of our requests.
  */
 async function identityError(connection: RelayedConnection, timeoutMs: number): Promise<CallError | undefined> {
   if (connection.target.wanted === undefined) return undefined;

@@ -1,6 +1,7 @@
 /**
- * All uses of the private members of grpc-js's `BaseServerInterceptingCall`, which the first interceptor gets. Its public
- * API shows only whole messages. The version of grpc-js is pinned, and `unfinished-calls.acceptance.test.ts` needs each.
+ * All uses of the private members of grpc-js's `BaseServerInterceptingCall`, which the first interceptor gets. Its
+ * public API shows only whole messages. The version of grpc-js is pinned, and `unfinished-calls.acceptance.test.ts`
+ * needs each.
  */
 import type { ServerHttp2Stream } from 'node:http2';
 import type { ServerInterceptingCallInterface } from '@grpc/grpc-js';

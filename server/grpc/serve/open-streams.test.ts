@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 
 import { OpenStreams } from './open-streams';
 
-test('beyond the limit, the connection with the most open streams is closed, and its streams stop counting', async () => {
+test('beyond the limit, the connection with the most streams is closed, and its streams stop counting', async () => {
   const streams = new OpenStreams(4);
   const [leaking, modest] = [{ destroy: jest.fn() }, { destroy: jest.fn() }];
   const open = (connection: typeof modest, count: number): EventEmitter[] =>

@@ -41,8 +41,8 @@ class MessageBoundaries {
 
 /**
  * @param call the call that the first interceptor gets.
- * @param isStream whether the call has many requests. grpc-js keeps a single one until the client ends its side, so that
- *   request is unfinished from the headers to the end
+ * @param isStream whether the call has many requests. grpc-js keeps a single one until the client ends its side, so
+ *   that request is unfinished from the headers to the end
  */
 export function countedCall(
   call: ServerInterceptingCallInterface,

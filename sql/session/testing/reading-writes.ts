@@ -1,4 +1,6 @@
-/** Writing statements that read other rows, for the tables `t (id, code, v)` and `u (id, v)`, and the view `w` of `t`. */
+/**
+ * Writing statements that read other rows, for the tables `t (id, code, v)` and `u (id, v)`, and the view `w` of `t`.
+ */
 import * as fc from 'fast-check';
 
 export const TABLES = [

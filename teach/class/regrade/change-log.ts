@@ -1,4 +1,7 @@
-/** `changes.csv`: one line for each change of a stored grade or an imported score, so that an instructor can answer an appeal. */
+/**
+ * `changes.csv`: one line for each change of a stored grade or an imported score, so that an instructor can answer an
+ * appeal.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -78,7 +78,9 @@ export class TermModel {
     return this.countingWork(assignment, name)?.points === 0;
   }
 
-  /** Whether a person is on the list of missing work after the last day. Another grade in the gradebook is a conflict. */
+  /**
+   * Whether a person is on the list of missing work after the last day. Another grade in the gradebook is a conflict.
+   */
   isListed(assignment: AssignmentName, name: Name): boolean {
     const { excusedIn, score, inGradebook = 0 } = this.decision(assignment, name);
     if (this.withdrawn.has(name) || excusedIn !== undefined || score !== undefined) return false;

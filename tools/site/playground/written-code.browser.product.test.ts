@@ -293,7 +293,7 @@ describeInBrowser('written code in the playground', () => {
     expect(await readPickedFolder(tab)).toEqual({ ...project, [API]: '// my requests', [STORAGE]: '// my storage' });
   });
 
-  test('guided stubs are not exported, whether they were opened or stored, and are replaced without a question', async () => {
+  test('opened or stored guided stubs are not exported, and are replaced without a question', async () => {
     const guided = Object.fromEntries(await guidedStubs(EDITION));
     expect(guided[ELECTION]).not.toBe(stubOf(ELECTION));
     const tab = await openTab({ isServed: true });

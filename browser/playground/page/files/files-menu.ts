@@ -12,7 +12,9 @@ const NOTHING_EDITED = 'You have not edited a file yet, so there is nothing to s
 
 export interface FilesMenuOptions {
   readonly stubs: Files;
-  /** The files that are no untouched stubs. Only these are exported, so that a stub never overwrites a project's code. */
+  /**
+   * The files that are no untouched stubs. Only these are exported, so that a stub never overwrites a project's code.
+   */
   readonly edited: () => Files;
   /** Replaces the text of a file. */
   readonly replace: (path: string, text: string) => void;
@@ -78,8 +80,8 @@ export function filesMenu({ stubs, edited, replace, own, say }: FilesMenuOptions
     const folder = await pickFolder(stubs);
     const copied = await replaceFiles(edited(), stubs, folder);
     return (
-      `Saved in ${folder.name}: ${quantity(copied.written.length, 'file')}.${notReplaced(copied)} You can run npx typekv ` +
-      'grade there.'
+      `Saved in ${folder.name}: ${quantity(copied.written.length, 'file')}.${notReplaced(copied)} ` +
+      'You can run npx typekv grade there.'
     );
   };
   menu.addEventListener('keydown', ({ key }) => {

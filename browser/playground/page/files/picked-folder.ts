@@ -26,7 +26,8 @@ export async function pickFolder(stubs: Files): Promise<PickedFolder> {
   const labs = await pathToLabs(selected, Object.keys(stubs));
   if (labs === undefined)
     throw new Error(
-      `${selected.name} is neither a project nor its labs/, so nothing was saved. Select the folder that contains labs/.`,
+      `${selected.name} is neither a project nor its labs/, so nothing was saved. ` +
+        'Select the folder that contains labs/.',
     );
   return {
     name: selected.name === '' ? labs : `${selected.name}/${labs}`,

@@ -95,8 +95,8 @@ export const REGION_HEARTBEAT: Contracts<typeof RegionHeartbeat> = {
 };
 
 /**
- * An accepted heartbeat must take no number back, and a refusal needs a reason. The page's shortcuts overlook some stale
- * heartbeats, so both results can be right.
+ * An accepted heartbeat must take no number back, and a refusal needs a reason. The page's shortcuts overlook some
+ * stale heartbeats, so both results can be right.
  */
 function checkResult(call: Call, heartbeat: RegionInfo, related: readonly RegionInfo[], result: boolean): void {
   const describe = (infos: readonly RegionInfo[]): void =>

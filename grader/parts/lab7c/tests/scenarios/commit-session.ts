@@ -9,7 +9,7 @@ import { type GetResponse, Op } from '#kit/wire/kvrpc';
 
 import { ClientProcess, type Fates, timestampOf } from './client-process';
 import type { CommitCluster, NodeService } from './commit-cluster';
-import { TransactionHistory } from './history';
+import { RequestHistory } from './history';
 import type { LedgerEntry } from './ledger';
 import { regionWith } from './model-store';
 
@@ -97,7 +97,7 @@ export class CommitSession {
       beganAtMs,
       mutations: own,
       name: this.client.actor,
-      history: new TransactionHistory(),
+      history: new RequestHistory(),
       unansweredCommits: 0,
     };
     ledger.transactions.set(startTimestamp, entry);

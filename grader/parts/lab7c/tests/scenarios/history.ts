@@ -8,7 +8,7 @@ export type Decision = bigint | 'rolled back';
  * The requests of one transaction that the stores have accepted, in their order. Nothing is ever removed or replaced.
  * The first request that names a key counts, so a repeated request changes nothing.
  */
-export class TransactionHistory {
+export class RequestHistory {
   private readonly prewrites: { readonly names: readonly string[]; readonly request: Requests['kvPrewrite'] }[] = [];
   private readonly decisions: { readonly names: readonly string[]; readonly decision: Decision }[] = [];
 

@@ -9,11 +9,11 @@ import { printBytes, textOf } from '#kit/bytes';
 import type { Outcome, PendingTransaction } from '#kit/design/transaction-client';
 import { printTimestamp } from '#kit/timestamp';
 
-import type { TransactionHistory } from './history';
+import type { RequestHistory } from './history';
 
 export interface LedgerEntry extends PendingTransaction {
   readonly name: string;
-  readonly history: TransactionHistory;
+  readonly history: RequestHistory;
   outcome?: Outcome;
   /** Whether a `kvCommit` of this transaction has ended as `unknown`, or is still in flight. */
   unansweredCommits: number;

@@ -1,6 +1,6 @@
 /**
- * The stores of lab7c, which need no solution of lab4. They store no data: each answer follows from the histories of the
- * transactions in the ledger. That works only in these tests, where every key is a letter, the ledger knows each
+ * The stores of lab7c, which need no solution of lab4. They store no data: each answer follows from the histories of
+ * the transactions in the ledger. That works only in these tests, where every key is a letter, the ledger knows each
  * transaction before its first request, and `checkRequest` has refused everything else.
  */
 import { bytesOf, textOf } from '#kit/bytes';
