@@ -1,7 +1,7 @@
 /**
  * Goal: the commands that a cluster in trouble prints work, and keep the acknowledged writes. Method: a machine is a
  * folder with a loopback address. Each test loses some stores of real processes, and types the printed commands on the
- * machines that the advice names. `server/supervisor/diagnosis.test.ts` has all combinations, in a model.
+ * machines that the advice names. `server/supervisor/diagnosis.acceptance.test.ts` models all combinations.
  */
 import { spawn } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
  * Goal: no option of a grade is lost between the command line of `class` and its jobs. Method: take each row of the
- * table through these steps, and compare the plans. `regrade.test.ts` does the same for the stored results.
+ * table through these steps, and compare the plans. `regrade.acceptance.test.ts` does so for the stored results.
  */
 import { Command } from 'commander';
 
