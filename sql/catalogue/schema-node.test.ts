@@ -28,6 +28,28 @@ test('a read is repeated if the schema has changed meanwhile, and not otherwise'
   expect([tables, errors]).toEqual([[0, 1], []]);
 });
 
+test('from the moment at which a renewal commits after the fence, no read gets the old schema', async () => {
+  const clock = new VirtualClock();
+  let suspendedMs = 0;
+  const now = (): number => clock.now() + suspendedMs;
+  const options = await memoryOptions(transactionCalls, clock, now);
+  const client = new TransactionClient(options);
+  const other = new TestSession(new SqlNode({ client, runtime: clock, now, log: () => undefined }));
+  const node = new SchemaNode(new TransactionClient(options), clock);
+  await clock.run(node.refresh());
+
+  // The machine is suspended during the next renewal, so the node's clock misses the end of the lease.
+  const begun = await clock.run(node.client.begin());
+  suspendedMs = 2 * SCHEMA_TIMES.leaseMs;
+  await clock.run(other.run('CREATE TABLE t (id INT)'));
+  jest.spyOn(node.client, 'begin').mockResolvedValueOnce(begun);
+  const tableCount = Promise.withResolvers<number>();
+  node.onNewTerm = () => tableCount.resolve(node.withSchema(async (schema) => schema.tables.length));
+  node.wantsOpenEnd = true;
+  await clock.run(node.refresh());
+  expect(await clock.run(tableCount.promise)).toBe(1);
+});
+
 describe('after the lease has expired', () => {
   /** Two servers with the tables t and u. Nothing renews their leases in the background. */
   async function setUp() {
