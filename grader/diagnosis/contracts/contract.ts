@@ -83,6 +83,12 @@ export interface Call<Result = unknown> extends Ending<Result> {
   /** Returns the same result of `create` to all calls of a run, for rules that relate calls without a common object. */
   memory<Memory>(create: () => Memory): Memory;
   /**
+   * Whether the contract may copy and compare this many items of a list that can grow with each call. A run has a
+   * budget for such work, so that its time stays linear in its calls. Only thousands of calls on a long list use it up.
+   * A short list is then still compared at each call, and a long one at intervals.
+   */
+  affords(items: number): boolean;
+  /**
    * Sets the sentences that say what the function got: `It got entries [4@3].`
    * @param describe is called only if a clause is broken, so it must use copies of values that the function changes
    */

@@ -180,3 +180,12 @@ describe('with several mistakes', () => {
     expect(monitor.judgedCalls).toEqual({ f: 1 });
   });
 });
+
+test('calls on a growing list compare a linear number of items, and a short list at each call', () => {
+  const compared: number[] = [];
+  const { f } = load('function f() {}', { f: (call, items) => void (call.affords(items) && compared.push(items)) });
+  for (let items = 1; items <= 20_000; items++) f(items);
+  f(100);
+  expect(compared.reduce((sum, items) => sum + items)).toBeLessThan(3_100_000);
+  expect([compared[999], compared.at(-2)! > 19_000, compared.at(-1)]).toEqual([1_000, true, 100]);
+});

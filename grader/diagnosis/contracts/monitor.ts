@@ -32,6 +32,9 @@ const GIVEN_MAX = 400;
  */
 export const CALLS_AFTER_MARK_MAX = 20_000;
 
+/** The budget of `Call.affords`: the items that a run has at its start, and those that each request adds. */
+const [ITEMS_AT_START, ITEMS_PER_REQUEST] = [1_000_000, 100];
+
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
 export type AnyContract = (call: Call, ...args: unknown[]) => void;
@@ -72,6 +75,8 @@ export class Monitor {
   readonly judgedCalls: Record<string, number> = {};
   /** The number of further calls that are checked. */
   callsLeft = Infinity;
+  /** See `Call.affords`. */
+  itemsLeft = ITEMS_AT_START;
   /**
    * What contracts have thrown. They read values of the solution, so that is no mistake unless the solution is correct.
    */
@@ -267,6 +272,13 @@ class CheckedCall extends WatchedEnding implements Call {
     const { memories } = this.monitor;
     if (!memories.has(create)) memories.set(create, create());
     return memories.get(create) as Memory;
+  }
+
+  affords(items: number): boolean {
+    this.monitor.itemsLeft += ITEMS_PER_REQUEST;
+    if (items > this.monitor.itemsLeft) return false;
+    this.monitor.itemsLeft -= items;
+    return true;
   }
 
   given(describe: () => string): void {

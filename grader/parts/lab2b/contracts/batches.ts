@@ -40,11 +40,12 @@ const KEEPS_BATCH: Clause = {
 
 /** Call it before the function runs. @returns a function that gives the operations added to `batch` since then */
 export function watchBatch(call: Call, batch: readonly WriteOperation[]): () => WriteBatch {
-  const before = [...batch];
+  const { length } = batch;
+  const before = call.affords(length) ? [...batch] : undefined;
   return () => {
-    const kept = before.filter((operation, i) => operation === batch[i]).length;
-    call.expect(KEEPS_BATCH, { 'unchanged operations': [before.length, kept] });
-    return batch.slice(before.length);
+    const kept = before?.filter((operation, i) => operation === batch[i]) ?? batch;
+    call.expect(KEEPS_BATCH, { 'unchanged operations': [length, Math.min(length, kept.length)] });
+    return batch.slice(length);
   };
 }
 

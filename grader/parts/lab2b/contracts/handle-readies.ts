@@ -80,8 +80,9 @@ export class Round {
   onApply(applying: Call, work: readonly Committed[], needsAll: boolean): void {
     this.failure.checkNone('applies entries');
     this.failure.watch(applying);
+    const workByPeer = Map.groupBy(work, ({ peer }) => peer);
     for (const [peer, taken] of this.taken) {
-      const own = work.filter((each) => each.peer === peer);
+      const own = workByPeer.get(peer) ?? [];
       const entries = own.flatMap((each) => each.entries);
       const clause = own.length === 0 ? APPLIES_TOGETHER : APPLIES_COMMITTED;
       if (entries.length > 0 || needsAll) taken.onApply(applying, entries, clause);

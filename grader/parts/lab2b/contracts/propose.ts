@@ -87,7 +87,9 @@ export const PROPOSE: Contracts<typeof Propose> = {
  * has several reasons, it may choose any of them.
  */
 class ProposeCall {
-  private readonly proposalsBefore: readonly Position[];
+  private readonly countBefore: number;
+  /** `undefined` if the run cannot afford a copy. */
+  private readonly proposalsBefore: readonly Position[] | undefined;
   /** The state of the Raft node when the call began. */
   private readonly node: Role;
   /** The outcomes that are correct instead of a proposal. */
@@ -104,7 +106,9 @@ class ProposeCall {
   ) {
     const { role, term, leader } = roleOf(peer.raft);
     this.node = { role, term, leader };
-    this.proposalsBefore = peer.proposals.map(({ index, term }) => ({ index, term }));
+    this.countBefore = peer.proposals.length;
+    if (call.affords(this.countBefore))
+      this.proposalsBefore = peer.proposals.map(({ index, term }) => ({ index, term }));
     this.refusals = refusalsFor(peer, command, this.node);
     call.given(() => this.describeInputs());
     call.watch(peer.raft, 'propose', (effect, data) => {
@@ -184,17 +188,27 @@ class ProposeCall {
   /** `peer.proposals` must have the earlier proposals, and then the new one if there is one. */
   private checkProposals(): void {
     const { proposalsBefore, proposed, peer } = this;
+    if (proposalsBefore === undefined) return this.checkEndOfProposals();
     const expected = proposed === undefined ? proposalsBefore : [...proposalsBefore, proposed];
     this.call.check(equalPositions(expected, peer.proposals), REMEMBERS, () => ({
       'peer.proposals': [showPositions(expected), showPositions(peer.proposals), showPositions(proposalsBefore)],
     }));
   }
 
+  private checkEndOfProposals(): void {
+    const { countBefore, proposed, peer } = this;
+    const last = peer.proposals.at(-1);
+    this.call.expect(REMEMBERS, {
+      'peer.proposals.length': [countBefore + (proposed ? 1 : 0), peer.proposals.length, countBefore],
+      ...(proposed && { 'last proposal': [showPosition(proposed), last && showPosition(last)] }),
+    });
+  }
+
   /** A read may share an entry that has not left the store. It need not have a proposal of its own then. */
   private checkSharedRead(callback: Callback): void {
     const { peer, call } = this;
     SHARED_READS.add(callback);
-    const ownProposal = peer.proposals.find((proposal) => proposal.callback === callback);
+    const ownProposal = peer.proposals.findLast((proposal) => proposal.callback === callback);
     const shared = ownProposal ?? peer.proposals.at(-1);
     if (shared === undefined) return this.expectOutcome('returns without an answer');
 

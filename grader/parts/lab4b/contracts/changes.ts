@@ -181,7 +181,8 @@ export function checkKeyEnding(
   given: () => string,
   judge: (change: Change, response: CommitResponse) => Breach | undefined,
 ): void {
-  const [earlier, encoded] = [[...transaction.batch], lockKey(key)];
+  const [{ length }, encoded] = [transaction.batch, lockKey(key)];
+  const copy = call.affords(length) ? [...transaction.batch] : undefined;
   const others = writers.get(transaction.batch) ?? new Set();
   const writer = { isAlone: others.size === 0 };
   for (const other of others) other.isAlone = false;
@@ -189,10 +190,11 @@ export function checkKeyEnding(
   call.onReturn(() => others.delete(writer));
   const reads = checkReads(call, transaction, given, (error, { tree }) => {
     const { batch } = transaction;
-    const isKept = earlier.every((operation, i) => operation === batch[i]);
-    const own = writer.isAlone && isKept ? batch.slice(earlier.length) : batch.filter((each) => isOfKey(each, encoded));
+    const isKept = copy?.every((operation, i) => operation === batch[i]) ?? batch.length >= length;
+    const own = writer.isAlone && isKept ? batch.slice(length) : batch.filter((each) => isOfKey(each, encoded));
     const breach = judge({ tree, batch: own, overlooked: call.overlooked, given }, { error });
     if (breach === undefined && isKept) return;
+    const earlier = copy ?? batch.slice(0, length);
     // If a request names a key twice, the second call has nothing left to add. This search can only excuse a breach,
     // so it comes last: a request can have thousands of keys.
     if (earlier.some((operation) => isOfKey(operation, encoded))) return;
@@ -200,7 +202,7 @@ export function checkKeyEnding(
     const present = new Set(batch);
     const kept = earlier.filter((operation) => present.has(operation));
     call.given(given);
-    if (writer.isAlone && !error) call.expect(KEEPS_BATCH, { 'earlier operations': [earlier.length, kept.length] });
+    if (writer.isAlone && !error) call.expect(KEEPS_BATCH, { 'earlier operations': [length, kept.length] });
   });
   call.onReturn((error) => {
     if (reads.unreadData === undefined) return;

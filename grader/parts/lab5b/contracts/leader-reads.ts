@@ -117,12 +117,29 @@ function without<Read extends ReadRequest>(reads: readonly Read[], others: reado
   return reads.filter((read) => !ids.has(readId(read)));
 }
 
+const copies = new WeakMap<readonly ReadRequest[], ReadRequest[]>();
+
+/**
+ * Returns a function that gives the reads that `list` has now. Thousands of calls can see the same long list, so they
+ * share one copy while its last read stays in its place, and only the new reads are added to it.
+ */
+function remember(list: readonly ReadRequest[]): () => ReadRequest[] {
+  const { length } = list;
+  const known = copies.get(list) ?? [];
+  const copy = known.at(-1) === list[known.length - 1] ? known : [];
+  for (const read of list.slice(copy.length)) copy.push(read);
+  copies.set(list, copy);
+  return () => copy.slice(0, length);
+}
+
 /** Checks one call of a leader. The constructor runs before the function, and copies what the checks need. */
 export class LeaderReads {
-  private readonly before: RaftState['reads'];
-  private readonly confirmedCount: number;
+  private readonly before: Omit<RaftState['reads'], 'waiting' | 'confirming' | 'confirmed'>;
+  /** The lengths of the lists before the call. `waiting` includes the read that arrives. */
+  private readonly counts: Readonly<Record<'waiting' | 'confirming' | 'confirmed', number>>;
+  private readonly confirming: () => ReadRequest[];
   /** The reads that wait for the next round, with the one that arrives. */
-  private readonly waiting: readonly ReadRequest[];
+  private readonly waiting: () => ReadRequest[];
   private readonly isAlone: boolean;
   /** Whether a round is in flight, and a majority has answered it. */
   private readonly isAnswered: boolean;
@@ -135,9 +152,15 @@ export class LeaderReads {
     private readonly event: LeaderEvent,
   ) {
     const [reads, ownId] = [state.reads, state.config.id];
-    this.before = { ...reads, confirming: reads.confirming.slice(), answered: new Set(reads.answered) };
-    this.confirmedCount = reads.confirmed.length;
-    this.waiting = reads.waiting.concat(event.read ?? []);
+    this.before = { ...reads, answered: new Set(reads.answered) };
+    this.counts = {
+      waiting: reads.waiting.length + (event.read ? 1 : 0),
+      confirming: reads.confirming.length,
+      confirmed: reads.confirmed.length,
+    };
+    this.confirming = remember(reads.confirming);
+    const earlier = remember(reads.waiting);
+    this.waiting = () => earlier().concat(event.read ?? []);
     this.isAlone = isMajority(state.members, (member) => member === ownId);
     const hasAnswered = (id: number): boolean => id === ownId || id === event.answer || reads.answered.has(id);
     this.isAnswered = reads.confirming.length > 0 && isMajority(state.members, hasAnswered);
@@ -154,15 +177,20 @@ export class LeaderReads {
         if (state.role === 'leader') this.check(sent);
       },
     });
-    const mayBeginRound = event.mustContinue && this.waiting.length > 0 && !this.isBlocked;
+    const mayBeginRound = event.mustContinue && this.counts.waiting > 0 && !this.isBlocked;
     if (mayBeginRound && !this.isAlone && !isLeased(state)) watchQueuedContexts(call, state);
   }
 
+  /** The reads that had no index before the call, with the one that arrives. */
+  private unindexed(): ReadRequest[] {
+    return [...this.confirming(), ...this.waiting()];
+  }
+
   private describe(): string {
-    const { round, confirming, answered, leaseEndsAt } = this.before;
+    const { round, answered, leaseEndsAt } = this.before;
     const { members, log, config } = this.state;
     const inFlight =
-      confirming.length === 0
+      this.counts.confirming === 0
         ? 'No round was in flight.'
         : `Round ${round} was in flight, and \`answered\` had ${showList(ascending(answered))}.`;
     const lease = config.lease
@@ -174,7 +202,7 @@ export class LeaderReads {
 
   private check(sent: readonly Message[]): void {
     const { reads, config, log, term } = this.state;
-    const own = reads.confirmed.slice(this.confirmedCount).map((read) => ({ ...read, from: config.id }));
+    const own = reads.confirmed.slice(this.counts.confirmed).map((read) => ({ ...read, from: config.id }));
     const ofFollowers = sent
       .filter(({ msgType }) => msgType === MessageType.MsgReadIndexResp)
       .map(({ to, context, index }) => ({ from: to, context: context!, index }));
@@ -188,13 +216,13 @@ export class LeaderReads {
   }
 
   private expectSafe(indexed: readonly IndexedRead[]): void {
-    const { call, before, waiting } = this;
-    const all = [...before.confirming, ...waiting];
+    const { call } = this;
+    const all = this.unindexed();
     const unknown = without(indexed, all);
     call.check(unknown.length === 0, ANSWERS_READER, () => ({
       'reads with an index': [`some of ${showReads(all)}`, showReads(unknown)],
     }));
-    const ofRound = this.isAnswered ? before.confirming : [];
+    const ofRound = this.isAnswered ? this.confirming() : [];
     const proven = this.isAlone || isLeased(this.state) ? all : ofRound;
     call.check(without(indexed, proven).length === 0, NEEDS_PROOF, () => ({
       'reads with an index': [showReads(proven), showReads(indexed)],
@@ -225,13 +253,13 @@ export class LeaderReads {
   }
 
   private expectNoneLost(indexed: readonly IndexedRead[]): void {
-    const { call, before, waiting } = this;
+    const { call, counts } = this;
     const { reads } = this.state;
-    const expected = before.confirming.length + waiting.length - indexed.length;
+    const expected = counts.confirming + counts.waiting - indexed.length;
     const found = reads.confirming.length + reads.waiting.length;
     call.check(found <= expected, FORGETS_ANSWERED, () => ({ 'reads without an index': [expected, found] }));
     // A solution may drop a request that it already has, so the numbers alone prove no loss.
-    const suspects = found < expected ? [...before.confirming, ...waiting] : [];
+    const suspects = found < expected ? this.unindexed() : [];
     const { read } = this.event;
     const newest = reads.waiting.at(-1);
     if (read && (newest === undefined || readId(newest) !== readId(read))) suspects.push(read);
@@ -241,15 +269,15 @@ export class LeaderReads {
   }
 
   private expectRound(indexed: readonly IndexedRead[], sent: readonly Message[]): void {
-    const { call, state, before } = this;
+    const { call, state, before, counts } = this;
     const { reads, config } = state;
     const hasEnded = this.isAnswered && indexed.length > 0;
-    const hasBegun = reads.confirming.length > (hasEnded ? 0 : before.confirming.length);
+    const hasBegun = reads.confirming.length > (hasEnded ? 0 : counts.confirming);
     const heartbeats = sent.filter(({ msgType }) => msgType === MessageType.MsgHeartbeat);
     if (this.isBlocked) {
       call.expect(ONE_ROUND, {
         round: [before.round, reads.round],
-        'reads in confirming': [before.confirming.length, reads.confirming.length],
+        'reads in confirming': [counts.confirming, reads.confirming.length],
       });
       if (config.lease) call.expect(KEEPS_START, { roundBeganAt: [before.roundBeganAt, reads.roundBeganAt] });
     } else if (hasBegun) this.expectNewRound(heartbeats);
@@ -280,15 +308,15 @@ export class LeaderReads {
   }
 
   private expectProgress(indexed: readonly IndexedRead[]): void {
-    const { call, state, before, waiting } = this;
+    const { call, state } = this;
     const expectIndexed = (clause: Clause, due: readonly ReadRequest[]): void =>
       call.check(without(due, indexed).length === 0, clause, () => ({
         'reads with an index': [showReads(due), showReads(indexed)],
       }));
-    if (this.isAlone) return expectIndexed(READS_ALONE, [...before.confirming, ...waiting]);
-    if (this.isAnswered) expectIndexed(ENDS_ROUND, before.confirming);
-    if (isLeased(state)) return expectIndexed(USES_LEASE, waiting);
+    if (this.isAlone) return expectIndexed(READS_ALONE, this.unindexed());
+    if (this.isAnswered) expectIndexed(ENDS_ROUND, this.confirming());
+    if (isLeased(state)) return expectIndexed(USES_LEASE, this.waiting());
     const isIdle = state.reads.waiting.length > 0 && state.reads.confirming.length === 0;
-    call.check(!isIdle, BEGINS_ROUND, () => ({ confirming: [showReads(waiting), 'none'] }));
+    call.check(!isIdle, BEGINS_ROUND, () => ({ confirming: [showReads(this.waiting()), 'none'] }));
   }
 }

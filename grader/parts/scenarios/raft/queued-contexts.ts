@@ -13,6 +13,7 @@ const KEEPS_CONTEXTS: Clause = {
 
 /** Call it before the function runs. */
 export function watchQueuedContexts(call: Call, state: RaftState): void {
+  if (!call.affords(state.messages.length)) return;
   const contexts = state.messages.map(({ context }) => context);
   call.onReturn(() => {
     for (const [i, message] of state.messages.slice(0, contexts.length).entries()) {
