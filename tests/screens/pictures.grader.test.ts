@@ -10,9 +10,7 @@ import { falseClaimsIn } from '#harness/report/testing/check-picture';
 import { copyFiles, discardFiles, makeTemporaryFolder } from '#server/system/files';
 import { reportsIn } from '#tools/screens/screens';
 
-import { runTypekv } from '../cli/testing/run-typekv';
-
-jest.setTimeout(600_000);
+import { callTypekv } from '../cli/testing/call-typekv';
 
 const VOTE = ['lab2a/election.ts', /const grants = isFree && .*/, 'const grants = isFree;'] as const;
 const EPOCH = ['lab3b/epoch.ts', '{ version: true, confVer: false }', '{ version: false, confVer: false }'] as const;
@@ -32,7 +30,7 @@ function change([file, old, text]: typeof VOTE | typeof EPOCH): void {
 }
 
 async function grade(...words: string[]): Promise<void> {
-  await runTypekv('grade', ...words, '--solution', solution, '--report', reports, '--no-type-check', '--workers', '1');
+  await callTypekv('grade', ...words, '--solution', solution, '--report', reports, '--no-type-check', '--workers', '1');
 }
 
 test('a partition opens its fault, its messages are drawn as lost, and a store is not called a node', async () => {

@@ -6,14 +6,19 @@ import { printError } from '#cli/print';
 import { PROJECT_ROOT } from '#grader/root';
 import { writeFiles } from '#server/system/files';
 
-import { makeScreens, recordedNames, screenFile } from './screens';
+import { ScreenMaker, recordedNames, screenFile } from './screens';
 
 async function main(beginnings: readonly string[]): Promise<void> {
   const names = beginnings.flatMap((beginning) => {
     const known = recordedNames().filter((name) => name.startsWith(beginning));
     return known.length > 0 ? known : [beginning];
   });
-  await makeScreens(names, (name, text) => writeFiles(PROJECT_ROOT, new Map([[screenFile(name), text]])));
+  const maker = new ScreenMaker();
+  try {
+    for (const name of names) writeFiles(PROJECT_ROOT, new Map([[screenFile(name), (await maker.make(name)).text]]));
+  } finally {
+    maker.close();
+  }
 }
 
 const named = process.argv.slice(2);

@@ -6,18 +6,19 @@
  * - `commit/abort-on-timeout`: the grade of this mutant of an instructor's own lab, which `OWN_LABS` lists;
  * - `exam/lab4b`: the practice exam about this part of the reference, and its key.
  */
-import { execFile } from 'node:child_process';
+import { fork } from 'node:child_process';
+import { on } from 'node:events';
 import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 
-import { EXIT } from '#cli/exit-codes';
+import { EXIT, type ExitCode } from '#cli/exit-codes';
 import { SUITE_FOLDERS } from '#grader/catalogue/course-part';
 import { PARTS_FOLDER } from '#grader/catalogue/public-files';
 import { injectMutant } from '#grader/mutants/inject-mutant';
 import { type Mutant, findMutants } from '#grader/mutants/mutants';
 import { decodeEntities } from '#grader/next/markdown';
-import { PROJECT_ROOT } from '#grader/root';
+import { SolutionCache } from '#grader/result-cache/solution-cache';
+import { PROJECT_ROOT, TYPESCRIPT_HOOK } from '#grader/root';
 import { STRICT_VARIABLE } from '#grader/run/explain/omissions';
 import { UsageError } from '#grader/usage-error';
 import { DATA_ID, type FailureReport } from '#harness/report/report-data';
@@ -51,7 +52,7 @@ const OWN_LABS: Readonly<Record<string, OwnLab>> = {
   },
 };
 
-const GRADE_OPTIONS = ['--solution', 'mine', '--no-type-check', '--fresh', '--workers', '1'];
+const GRADE_OPTIONS = ['--solution', 'mine', '--no-type-check', '--fresh'];
 
 /** The screens of own labs. Those of a part, and of its exams, are in the part's folder. */
 const OTHER_SCREENS = 'tests/screens';
@@ -81,29 +82,54 @@ export function recordedScreen(name: string): string {
   return read(join(PROJECT_ROOT, screenFile(name)));
 }
 
-type Take = (name: string, text: string, reports: readonly FailureReport[]) => void;
-
-/** Runs one command per core, and passes each screen to `take` as soon as it is made, with the data of its reports. */
-export async function makeScreens(names: readonly string[], take: Take): Promise<void> {
-  const mutants = findMutants();
-  const left = names.values();
-  const work = async (): Promise<void> => {
-    for (const name of left) {
-      const folder = makeTemporaryFolder('typekv-screen-');
-      try {
-        take(name, await makeScreen(name, mutants, folder), reportsIn(join(folder, 'reports')));
-      } finally {
-        discardFiles(folder);
-      }
-    }
-  };
-  await Promise.all(Array.from({ length: availableParallelism() }, work));
+export interface Screen {
+  readonly text: string;
+  readonly reports: readonly FailureReport[];
 }
 
-function makeScreen(name: string, mutants: readonly Mutant[], folder: string): Promise<string> {
-  const [group = '', rest = ''] = name.split('/');
-  if (group === 'exam') return examText(rest, folder);
-  return group in OWN_LABS ? gradeOwnLab({ lab: group, mutant: rest }, folder) : gradeMutant(name, mutants, folder);
+/** Makes one screen at a time. All commands run in one process, which keeps its folder and its workers. */
+export class ScreenMaker {
+  private readonly mutants = findMutants();
+  private readonly folder = makeTemporaryFolder('typekv-screen-');
+  private readonly child = fork(join(__dirname, 'run-commands.ts'), {
+    cwd: this.folder,
+    execArgv: ['-r', TYPESCRIPT_HOOK],
+    env: { ...process.env, [STRICT_VARIABLE]: '1' },
+    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+  });
+  private readonly answers = on(this.child, 'message', { close: ['exit'] });
+
+  async make(name: string): Promise<Screen> {
+    const { folder } = this;
+    for (const file of readdirSync(folder)) discardFiles(join(folder, file));
+    const [group = '', rest = ''] = name.split('/');
+    if (group === 'exam') return { text: await this.examText(rest), reports: [] };
+    const words = group in OWN_LABS ? prepareOwnLab(group, rest, folder) : prepareMutant(name, this.mutants, folder);
+    // Otherwise, a grade would begin with the seeds that failed for the previous screen, and compare their points.
+    const solution = { name: 'mine', folder: join(folder, 'mine') };
+    for (const cache of ['failed-seeds', 'grades']) new SolutionCache(cache, solution).write({});
+    return { text: withStablePlace(await this.run(words)), reports: reportsIn(join(folder, 'reports')) };
+  }
+
+  close(): void {
+    this.child.kill();
+    discardFiles(this.folder);
+  }
+
+  private async examText(part: string): Promise<string> {
+    await this.run(['exam', '--practice', part, '--seed', '1', '--solution', 'reference', '--workers', '1']);
+    const pages = ['sheet', 'key'].map((page) => read(join(this.folder, 'reports', 'exam', `${page}.html`)));
+    return pages.map(textOf).join('\n');
+  }
+
+  /** What a command prints. An internal error, even one in an explanation, gives no screen. */
+  private async run(words: readonly string[]): Promise<string> {
+    this.child.send(words);
+    const { value } = await this.answers.next();
+    const [answer] = (value ?? []) as [{ status: ExitCode; stdout: string }?];
+    if (answer !== undefined && answer.stdout !== '' && answer.status !== EXIT.internalError) return answer.stdout;
+    throw new UsageError(`typekv ${words.join(' ')} has failed. Its error is printed above.`);
+  }
 }
 
 /** The data of the reports in a folder. */
@@ -113,17 +139,18 @@ export function reportsIn(folder: string): FailureReport[] {
   return pages.map((file) => JSON.parse(data.exec(read(join(folder, file)))![1]!) as FailureReport);
 }
 
-function gradeMutant(id: string, mutants: readonly Mutant[], folder: string): Promise<string> {
+/** Writes the solution with the mutant, and returns the command that grades it. */
+function prepareMutant(id: string, mutants: readonly Mutant[], folder: string): string[] {
   const mutant = mutants.find((each) => each.id === id);
   if (mutant?.kill === undefined) throw new UsageError(`The zoo has no mutant ${id} with a recorded kill.`);
   const problem = injectMutant(mutant, folder);
   if (problem !== undefined) throw new UsageError(`${id}: ${problem}`);
   copyFiles(join(folder, 'reference'), join(folder, 'mine'));
   const { test, seed } = mutant.kill;
-  return typekv(folder, ['grade', test.split('/')[0]!, '--test', test, '--seed', String(seed ?? 1), ...GRADE_OPTIONS]);
+  return ['grade', test.split('/')[0]!, '--test', test, '--seed', String(seed ?? 1), ...GRADE_OPTIONS];
 }
 
-function gradeOwnLab({ lab, mutant }: { lab: string; mutant: string }, folder: string): Promise<string> {
+function prepareOwnLab(lab: string, mutant: string, folder: string): string[] {
   const { path, needs, kills } = OWN_LABS[lab]!;
   const source = join(PROJECT_ROOT, path);
   const solution = join(folder, 'mine', lab);
@@ -137,12 +164,7 @@ function gradeOwnLab({ lab, mutant }: { lab: string; mutant: string }, folder: s
   if (needs.length > 0) words.push('--assume', needs.join(','));
   const test = Object.keys(kills).find((id) => kills[id]!.includes(mutant));
   if (test !== undefined) words.push('--test', test);
-  return typekv(folder, words);
-}
-
-async function examText(part: string, folder: string): Promise<string> {
-  await typekv(folder, ['exam', '--practice', part, '--seed', '1', '--solution', 'reference', '--workers', '1']);
-  return ['sheet', 'key'].map((page) => textOf(read(join(folder, 'reports', 'exam', `${page}.html`)))).join('\n');
+  return words;
 }
 
 /** The text of one of our pages, with a line for each block, backticks around code, and `>` at a marked line. */
@@ -155,18 +177,6 @@ function textOf(page: string): string {
     .replaceAll(/<\/t[dh]>/g, ' ')
     .replaceAll(/<[^>]*>/g, '');
   return decodeEntities(text).replaceAll(/\s*\n/g, '\n');
-}
-
-/** What a command prints. An internal error, even one in an explanation, gives no screen. */
-function typekv(cwd: string, words: readonly string[]): Promise<string> {
-  const env = { ...process.env, [STRICT_VARIABLE]: '1' };
-  return new Promise((resolve, reject) =>
-    execFile(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words], { cwd, env }, (error, stdout, stderr) => {
-      const hasFailed = stdout === '' || error?.code === EXIT.internalError;
-      if (hasFailed) reject(new UsageError(`typekv ${words.join(' ')}: ${stderr}`));
-      else resolve(withStablePlace(stdout));
-    }),
-  );
 }
 
 /** The place in a test, without the checkout's folder, and without the line, which each edit of the test would move. */
