@@ -2,16 +2,12 @@
  * Goal: the tests find the famous bugs of Raft, multi-raft and Percolator without a script that was written for them.
  * Method: inject each bug, and run only one simulation or exploration of its lab, with its default seeds.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-
 import { EDITION } from '#grader/catalogue/course';
 import { testById } from '#grader/catalogue/suites';
 import { findMutants } from '#grader/mutants/mutants';
-import { type GradePool, makePool } from '#grader/run/make-pool';
 import type { ZooResult } from '#tools/mutation-testing/kill-mutant';
 import { killMutants } from '#tools/mutation-testing/kill-mutants';
+import { poolAndFolder } from '#tools/mutation-testing/testing/test-pool';
 
 /** For each test, the mutants that it finds. Each has the source of the bug, or of the rule that it breaks. */
 const FAMOUS_BUGS: Readonly<Record<string, readonly (readonly [mutant: string, source: string])[]>> = {
@@ -65,13 +61,7 @@ const FAMOUS_BUGS: Readonly<Record<string, readonly (readonly [mutant: string, s
 };
 
 const MUTANTS = findMutants();
-
-const folder = mkdtempSync(join(tmpdir(), 'typekv-famous-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
-
-let pool: GradePool;
-beforeAll(() => void (pool = makePool(2)));
-afterAll(() => pool.close());
+const { pool, folder } = poolAndFolder();
 
 async function gradeWith(testId: string, mutantId: string): Promise<ZooResult> {
   const mutant = MUTANTS.find(({ id }) => id === mutantId);
@@ -79,7 +69,7 @@ async function gradeWith(testId: string, mutantId: string): Promise<ZooResult> {
   // The zoo grades the part that a mutant names, but the test can belong to a later part of the lab.
   const results = killMutants([{ ...mutant, part: testById(testId, EDITION).part }], {
     pool,
-    folder: mkdtempSync(join(folder, 'run-')),
+    folder,
     known: undefined,
     all: false,
     shrink: false,

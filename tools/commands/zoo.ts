@@ -13,10 +13,11 @@ import { editedPaths } from '#grader/mutants/edits';
 import { readKnownKills } from '#grader/mutants/known-kills';
 import { type Mutant, findMutants } from '#grader/mutants/mutants';
 import { saveMutant } from '#grader/mutants/mutants-file';
-import { asJson, checkWritable, writeFile } from '#grader/output/write-results';
+import { checkWritable } from '#grader/output/write-results';
 import { PROJECT_ROOT } from '#grader/root';
 import { UsageError } from '#grader/usage-error';
 import { agreesWithLabels, judge, printLabels } from '#tools/mutation-testing/check-labels';
+import { missingTraces } from '#tools/mutation-testing/check-traces';
 import { measureDrafts } from '#tools/mutation-testing/drafts/drafts-command';
 import {
   HALVES,
@@ -32,15 +33,14 @@ import { printExplanation, printExplanations } from '#tools/mutation-testing/exp
 import { type GradingFlags, gradeGenerated } from '#tools/mutation-testing/generated/generated-command';
 import { importMutant } from '#tools/mutation-testing/import-mutant';
 import type { ZooResult } from '#tools/mutation-testing/kill-mutant';
-import { killMutants } from '#tools/mutation-testing/kill-mutants';
-import { printAll } from '#tools/mutation-testing/print-all';
-import { printShrinking, printUse, printZoo, printZooResult } from '#tools/mutation-testing/print-zoo';
+import { REPLAYS_IN_FLIGHT_MAX, changedKills, killMutants } from '#tools/mutation-testing/kill-mutants';
+import { printAll, saveResults } from '#tools/mutation-testing/print-all';
+import { printShrinking, printSlowest, printUse, printZoo, printZooResult } from '#tools/mutation-testing/print-zoo';
 import { type Rename, rebaseZoo } from '#tools/mutation-testing/rebase-command';
 import { explainedParts, selectMutants, selectSuites } from '#tools/mutation-testing/select-mutants';
 import { parseShard, takeShard } from '#tools/mutation-testing/shard';
 
 interface ZooFlags extends GradingFlags {
-  readonly update?: boolean;
   readonly shrink?: boolean;
   readonly labels?: boolean;
   readonly import?: string | true;
@@ -62,7 +62,6 @@ export function define(command: Command): Action {
     .argument('[parts...]', 'labs or parts, or production (default: all)')
     .addOption(
       new Option('--generated', 'grade the mutants that are generated from the reference of labs 1 to 6').conflicts([
-        'update',
         'shrink',
         'import',
         'rebase',
@@ -71,16 +70,15 @@ export function define(command: Command): Action {
     )
     .option(
       '--quick',
-      'replay only the test and the seed that killed each mutant before; with --generated: 3 seeds of each test',
+      'replay only the test and the seed that killed each mutant before, and check the trace; with --generated: ' +
+        'search with only 3 seeds of each test',
     )
     .option(
       '--shrink',
       'shrink the run that kills each mutant; print the median and maximum of events, and the mutants above ' +
         '300 events or 20 s',
     )
-    .addOption(
-      new Option('--update', 'record in the .mutants files which test and seed killed each mutant').conflicts('quick'),
-    )
+    .addOption(new Option('--update', 'record which test and seed killed each mutant').conflicts('quick'))
     .addOption(
       new Option(
         '--all',
@@ -215,8 +213,8 @@ function rebase(parts: readonly string[], { bug, base, rename, resolved }: ZooFl
 /**
  * Grades the reference with each mutant injected. With `--update` it records which test killed each of them.
  *
- * @returns `failed` if some mutants survived or contradict their labels, `internalError` if an edit does not apply or
- *   `--quick` knows no test for it
+ * @returns `failed` if some mutants survived or contradict their labels, `internalError` if an edit does not apply,
+ *   or if `--quick` knows no test for it or finds an impossible trace
  */
 async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode> {
   checkWritable(flags);
@@ -224,17 +222,18 @@ async function zoo(parts: readonly string[], flags: ZooFlags): Promise<ExitCode>
   const drawn = evenSample(selectMutants(parts, flags.bug, candidates), flags.sample, flags.sampleSeed);
   const mutants = takeShard(drawn, flags.shard);
   const results = await grade(mutants, flags);
-  process.stdout.write(printZoo(results));
+  process.stdout.write(printSlowest(results) + printZoo(results));
   const judged = flags.labels === true ? judge(mutants, results) : [];
   if (flags.labels === true) process.stdout.write(printLabels(judged));
   if (flags.shrink === true) process.stdout.write(printShrinking(results));
   if (flags.all === true) process.stdout.write(printUse(testIds(parts), results));
-  const problems = writeFile('json', flags.json, () => asJson(results));
+  const problems = missingTraces(results);
   for (const problem of problems) printError(problem);
+  const isSaved = saveResults(flags.json, results);
   // Record last, so that the results are shown even if the checkout is read-only.
   if (flags.update === true) recordKilled(results);
   else if (flags.quick !== true && flags.labels !== true) process.stdout.write(notRecorded(results));
-  if (problems.length > 0 || results.some((result) => result.broken !== undefined)) return EXIT.internalError;
+  if (problems.length > 0 || !isSaved) return EXIT.internalError;
   return results.every((result) => result.caught) && agreesWithLabels(judged) ? EXIT.pass : EXIT.failed;
 }
 
@@ -251,9 +250,7 @@ async function explain(parts: readonly string[], flags: ZooFlags): Promise<ExitC
     measureExplanations(drawn, explainMutant, { pool, folder, solution, isZoo: patches === undefined }),
   );
   process.stdout.write(printExplanations(results));
-  const problems = writeFile('json', flags.json, () => asJson(results));
-  for (const problem of problems) printError(problem);
-  if (problems.length > 0 || results.some((result) => result.broken !== undefined)) return EXIT.internalError;
+  if (!saveResults(flags.json, results)) return EXIT.internalError;
   return results.every((result) => result.test !== null) ? EXIT.pass : EXIT.failed;
 }
 
@@ -265,9 +262,10 @@ function testIds(parts: readonly string[]): readonly string[] {
 
 function grade(mutants: readonly Mutant[], flags: ZooFlags): Promise<readonly ZooResult[]> {
   const { quick, all = false, labels = false, shrink = false } = flags;
-  const known = quick === true ? readKnownKills() : undefined;
+  const search = { known: undefined, all: all || labels, untilUnsafe: labels };
+  const replay = { known: readKnownKills(), all: false, checksTraces: !shrink, inFlightMax: REPLAYS_IN_FLIGHT_MAX };
   return printAll(flags, mutants.length, printZooResult, (pool, folder) =>
-    killMutants(mutants, { pool, folder, known, all: all || labels, untilUnsafe: labels, shrink }),
+    killMutants(mutants, { pool, folder, shrink, ...(quick === true ? replay : search) }),
   );
 }
 
@@ -276,13 +274,9 @@ function grade(mutants: readonly Mutant[], flags: ZooFlags): Promise<readonly Zo
  * update the record after adding a mutant or changing a test.
  */
 function notRecorded(results: readonly ZooResult[]): string {
-  const known = readKnownKills();
-  const news = results.filter(({ part, bug, by, seed, caught }) => {
-    const record = known[`${part}/${bug}`];
-    return caught && (record?.test !== by[0] || record?.seed !== seed);
-  });
+  const news = Object.keys(changedKills(results, readKnownKills()));
   if (news.length === 0) return '';
-  const names = news.map(({ part, bug }) => `  ${part}/${bug}\n`).join('');
+  const names = news.map((id) => `  ${id}\n`).join('');
   return `${news.length} of them are not recorded like this. To record them, add --update:\n${names}`;
 }
 

@@ -1,61 +1,66 @@
-/** Applies the oracle of traces to the failures of mutants. */
-import { join } from 'node:path';
+/** Checks that the failure of a mutant is a run that could have happened. The same run gives the kill. */
+import { sep } from 'node:path';
 
-import { injectMutant, mutatedPartsOf, referenceFiles } from '#grader/mutants/inject-mutant';
-import type { Mutant } from '#grader/mutants/mutants';
-import { type GradePool, makePool } from '#grader/run/make-pool';
+import { testBudget } from '#grader/run/budgets';
+import { describeDeath } from '#grader/run/explain/describe-death';
+import type { GradePool } from '#grader/run/make-pool';
+import type { PlannedTest } from '#grader/run/plan/plan';
+import { TestRun } from '#grader/run/test-run';
+import type { PartFolders } from '#grader/worker/task';
 import { impossibleEventsIn, unknownNodesIn } from '#harness/trace/testing/check-trace';
-import { discardFiles, makeTemporaryFolder, writeFiles } from '#server/system/files';
+import type { TraceEvent } from '#harness/trace/trace';
+import { SPIN_CPU_SECONDS } from '#harness/workers/pool/protocol';
 
-import { mutantFolders } from './kill-mutant';
-
-export interface CheckedTraces {
-  /** What could not have happened, each after the id of its mutant. */
-  readonly impossible: readonly string[];
-  /** The mutants whose failure leaves no trace, such as an endless loop or a test on real sockets. */
-  readonly withoutTrace: readonly string[];
+export interface TracedRun {
+  /** It has no failure if the seed has passed, or if the cause may be the memory or the time of the kept events. */
+  readonly run: TestRun;
+  /** Missing if the run did not end. */
+  readonly trace?: readonly TraceEvent[];
+  /** What the oracle of traces has found, in the whole trace and in the part of it that a report shows. */
+  readonly problems: readonly string[];
 }
 
-/** One mistake in the recording can make thousands of events impossible. */
-const LISTED_PER_MUTANT = 3;
+/** Runs the first seed of a plan once, and keeps its events. */
+export async function runTraced(pool: GradePool, folders: PartFolders, plan: PlannedTest): Promise<TracedRun> {
+  const { test, firstSeed: seed } = plan;
+  const run = new TestRun(test, 1, testBudget(plan));
+  const options = { maxEvents: 0, effort: 'brief', compares: true, skipsContracts: true } as const;
+  const task = { kind: 'explain', testId: test.id, folders, seed, ...options } as const;
+  const end = await pool.submit(task, { budget: run.budget }).end;
+  if (end?.kind === 'died') {
+    const isSolution = (file: string): boolean => Object.values(folders).some((path) => file.startsWith(path + sep));
+    const failure = describeDeath(end.death, { isSolution, spinCpuSeconds: SPIN_CPU_SECONDS });
+    if (failure.property === 'spinning' && failure.stack !== undefined) run.fail(seed, failure);
+    return { run, problems: [] };
+  }
+  if (end?.kind !== 'done' || end.result.kind !== 'explain')
+    return { run, problems: [`The run has failed: ${JSON.stringify(end)}`] };
+
+  const { original: trace, explained } = end.result;
+  if (explained === undefined) return { run, trace, problems: [] };
+  run.fail(seed, explained);
+  const shown = explained.part.events;
+  const inReport = [...impossibleEventsIn(shown), ...unknownNodesIn(shown, trace)];
+  const problems = [
+    ...impossibleEventsIn(trace).map((problem) => `Impossible trace: ${problem}`),
+    ...inReport.map((problem) => `Impossible report: ${problem}`),
+  ];
+  return { run, trace, problems };
+}
+
+/** The share of fewer mutants, such as those of one part in a sample, says too little. */
+const GROUP_MIN = 30;
 
 /**
- * Runs the test and the seed that are recorded as killing each mutant. The oracle checks the whole trace, and the part
- * of it that a report shows.
+ * One message for each part in which a fifth of the failures have no trace to check, as after an endless loop. A shard
+ * may have few mutants of each part, so all parts together are judged too.
  */
-export async function checkTraces(mutants: readonly Mutant[]): Promise<CheckedTraces> {
-  const [pool, folder] = [makePool(1), makeTemporaryFolder('typekv-traces-')];
-  const impossible: string[] = [];
-  const withoutTrace: string[] = [];
-  try {
-    writeFiles(folder, referenceFiles());
-    for (const mutant of mutants) {
-      const faults = await checkTrace(mutant, pool, folder);
-      if (faults === undefined) withoutTrace.push(mutant.id);
-      else impossible.push(...faults.slice(0, LISTED_PER_MUTANT).map((fault) => `${mutant.id}, ${fault}`));
-    }
-  } finally {
-    pool.close();
-    discardFiles(folder);
-  }
-  return { impossible, withoutTrace };
-}
-
-async function checkTrace(mutant: Mutant, pool: GradePool, folder: string): Promise<string[] | undefined> {
-  const { test: testId, seed } = mutant.kill!;
-  // A test on real sockets has no seed.
-  if (seed === null) return undefined;
-  const home = join(folder, mutant.part, mutant.name);
-  const problem = injectMutant(mutant, home, mutatedPartsOf(mutant));
-  if (problem !== undefined) return [problem];
-  const folders = mutantFolders(mutant, home, join(folder, 'reference'));
-  const task = { kind: 'explain', testId, folders, seed, maxEvents: 0, effort: 'brief', compares: true } as const;
-  const end = await pool.submit(task).end;
-  if (end?.kind === 'died') return undefined;
-  if (end?.kind !== 'done' || end.result.kind !== 'explain') return [`the run has failed: ${JSON.stringify(end)}`];
-  const { original, explained } = end.result;
-  if (explained === undefined) return [`${testId} passes with seed ${seed}`];
-  const shown = explained.part.events;
-  const inReport = [...impossibleEventsIn(shown), ...unknownNodesIn(shown, original)];
-  return [...impossibleEventsIn(original), ...inReport.map((fault) => `in the report, ${fault}`)];
+export function missingTraces(results: readonly { readonly part: string; readonly hasTrace?: boolean }[]): string[] {
+  const checked = results.filter(({ hasTrace }) => hasTrace !== undefined);
+  const groups = Map.groupBy(checked, ({ part }) => part).set('all parts', checked);
+  return [...groups].flatMap(([name, group]) => {
+    const missing = group.filter(({ hasTrace }) => !hasTrace).length;
+    if (group.length < GROUP_MIN || missing < group.length / 5) return [];
+    return `${missing} of ${group.length} failures in ${name} have no trace. See hasTrace in the results of --json.`;
+  });
 }

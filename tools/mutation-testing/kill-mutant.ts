@@ -13,6 +13,8 @@ import type { TestRun } from '#grader/run/test-run';
 import { showsHarm } from '#grader/run/unsafe';
 import { OVERLAY, type PartFolders } from '#grader/worker/task';
 
+import { type TracedRun, runTraced } from './check-traces';
+
 /** The result of one mutant, in the format of `--json`. */
 export interface ZooResult {
   /** The part whose tests are graded. */
@@ -35,7 +37,11 @@ export interface ZooResult {
   readonly eventsShrunk: number | null;
   /** CPU time of confirming and shrinking the failure. Measured by `--shrink`. */
   readonly shrinkSeconds: number;
-  /** Why the mutant could not be graded: an edit does not apply, or there was an internal error. */
+  /** CPU time of all runs of the mutant. */
+  readonly cpuSeconds: number;
+  /** Whether the failure has left a trace to check. Only with `--quick`, for the written mutants of labs 1 to 6. */
+  readonly hasTrace?: boolean;
+  /** Why the mutant has no valid result: an edit does not apply, its trace is impossible, or an internal error. */
   readonly broken?: string;
 }
 
@@ -52,6 +58,7 @@ export function survived({ part, name }: Mutant): ZooResult {
     virtualSeconds: 0,
     eventsShrunk: null,
     shrinkSeconds: 0,
+    cpuSeconds: 0,
   };
 }
 
@@ -66,6 +73,8 @@ export interface KillOptions {
   readonly reference: string;
   /** The test and the seed that are recorded as killing this mutant. If given, only they are run. */
   readonly known: KnownKill | undefined;
+  /** With `known`: check the trace of the failure too, if the mutant belongs to labs 1 to 6. Default: false. */
+  readonly checksTraces?: boolean;
   /** Whether to continue after the first test that kills the mutant, to find all tests that do. */
   readonly all: boolean;
   /** With `all`: stop at the first test that shows harm. Default: false. */
@@ -79,18 +88,25 @@ export interface KillOptions {
 /** Grades the mutant's part, test by test, until one test kills it. */
 export async function killMutant(
   mutant: Mutant,
-  { pool, folder, reference, known, all, untilUnsafe = false, shrink, order }: KillOptions,
+  { pool, folder, reference, known, checksTraces = false, all, untilUnsafe = false, shrink, order }: KillOptions,
 ): Promise<ZooResult> {
   const { tests } = select({ parts: [mutant.part] }, EDITION, SUITES);
   const unloaded = new Set(givenPathsOf(mutant));
   const folders = mutantFolders(mutant, folder, reference);
+  const plans = known === undefined ? (order?.(tests, mutant) ?? tests) : replayPlans(tests, known);
   let result = survived(mutant);
-  for (const plan of plansFor(order?.(tests, mutant) ?? tests, known)) {
+  if (checksTraces && /^lab[1-6]/.test(mutant.part)) {
+    result = { ...result, hasTrace: false };
+    if (plans[0]?.test.kind === 'simulated') result = withTrace(result, await runTraced(pool, folders, plans[0]));
+    // If the traced run has given no verdict, a run without kept events decides.
+    if (result.caught || result.broken !== undefined || result.hasTrace === true) return result;
+  }
+  for (const plan of plans) {
     // Rerun a failure in another process to confirm it only if it is to be shrunk. Otherwise this is unnecessary,
     // because a later run with `--quick` repeats every recorded failure in a new process.
     const [run] = await runTests(pool, folders, [plan], { course: EDITION, confirm: shrink });
     for (const path of run!.overlaid) unloaded.delete(path);
-    if (run!.verdict() !== 'pass') result = withFailure(result, run!);
+    result = withRun(result, run!);
     if (result.broken !== undefined || (result.caught && !all)) break;
     if (untilUnsafe && result.unsafe.length > 0) break;
   }
@@ -102,7 +118,7 @@ export async function killMutant(
 }
 
 /** The folders in which a worker finds the mutated solution. See `KillOptions` for the parameters. */
-export function mutantFolders(mutant: Mutant, folder: string, reference: string): PartFolders {
+function mutantFolders(mutant: Mutant, folder: string, reference: string): PartFolders {
   const { parts } = select({ parts: [mutant.part] }, EDITION, SUITES);
   const mutated = mutatedPartsOf(mutant);
   const unchanged = Object.entries(foldersFor({ name: reference, folder: reference }, parts, new Set()));
@@ -114,17 +130,29 @@ export function mutantFolders(mutant: Mutant, folder: string, reference: string)
   };
 }
 
-function plansFor(all: readonly PlannedTest[], known: KnownKill | undefined): readonly PlannedTest[] {
-  if (known === undefined) return all;
-  const plans = all.filter(({ test }) => test.id === known.test);
-  return plans.map((plan) => (known.seed === null ? plan : { ...plan, firstSeed: known.seed, seeds: 1 }));
+/** The run that repeats a recorded kill. Empty if its test does not exist any more. */
+export function replayPlans(tests: readonly PlannedTest[], { test: id, seed }: KnownKill): PlannedTest[] {
+  const plans = tests.filter(({ test }) => test.id === id);
+  return plans.map((plan) => (seed === null ? plan : { ...plan, firstSeed: seed, seeds: 1, expectsFailure: true }));
 }
 
-/**
- * Adds a test's failure to the result. The property, seed and time are those of the first test that killed the mutant.
- */
-function withFailure(result: ZooResult, run: TestRun): ZooResult {
-  const { seed, failure } = run.smallestFailure!;
+/** One mistake in the recording can make thousands of events impossible. */
+const LISTED_PROBLEMS_MAX = 3;
+
+function withTrace(result: ZooResult, { run, trace, problems }: TracedRun): ZooResult {
+  return {
+    ...withRun(result, run),
+    virtualSeconds: Math.round((trace?.at(-1)?.at ?? 0) / 1000) / 1000,
+    hasTrace: trace !== undefined,
+    ...(problems.length > 0 && { broken: problems.slice(0, LISTED_PROBLEMS_MAX).join('\n') }),
+  };
+}
+
+/** Adds a test's run to the result. The property, seed and time are those of the first test that killed the mutant. */
+function withRun(before: ZooResult, run: TestRun): ZooResult {
+  const result = { ...before, cpuSeconds: before.cpuSeconds + run.budget.usedSeconds };
+  if (run.smallestFailure === undefined) return result;
+  const { seed, failure } = run.smallestFailure;
   // An internal error is not a kill.
   if (failure.verdict === 'unknown') return { ...result, broken: failure.message };
   const unsafe = showsHarm(run.test, failure) ? [...result.unsafe, run.test.id] : result.unsafe;

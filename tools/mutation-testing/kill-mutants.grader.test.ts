@@ -1,24 +1,18 @@
 /**
  * Goal: the zoo reports mutants that survive, that cannot be injected, or that have no recorded test that kills them.
  */
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { KnownKills } from '#grader/mutants/known-kills';
 import { type Mutant, isGivenCode } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
-import { type GradePool, makePool } from '#grader/run/make-pool';
 
 import type { KillOptions, ZooResult } from './kill-mutant';
 import { killMutants } from './kill-mutants';
+import { poolAndFolder } from './testing/test-pool';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-zoo-test-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
-
-let pool: GradePool;
-beforeAll(() => (pool = makePool(1)));
-afterAll(() => pool.close());
+const { pool, folder } = poolAndFolder();
 
 /**
  * A mutant that replaces `before` by `after` in a line of `file`. Given code belongs to the production suite.
@@ -37,7 +31,7 @@ async function grade(
   order?: KillOptions['order'],
 ): Promise<ZooResult[]> {
   const results: ZooResult[] = [];
-  const options = { pool, folder: mkdtempSync(join(folder, 'run-')), known, all: false, shrink: false, order };
+  const options = { pool, folder, known, all: false, shrink: false, order };
   for await (const result of killMutants(mutants, options)) results.push(result);
   return results;
 }

@@ -7,7 +7,7 @@ import { writeFiles } from '#server/system/files';
 
 import { type KillOptions, type ZooResult, killMutant, survived } from './kill-mutant';
 
-export interface KillAllOptions extends Pick<KillOptions, 'pool' | 'all' | 'untilUnsafe' | 'shrink' | 'order'> {
+export interface KillAllOptions extends Omit<KillOptions, 'folder' | 'reference' | 'known'> {
   /** Where the copies of the reference are written. The caller removes it. */
   readonly folder: string;
   /**
@@ -25,6 +25,9 @@ export interface KillAllOptions extends Pick<KillOptions, 'pool' | 'all' | 'unti
  */
 const MUTANTS_IN_FLIGHT_MAX = 16;
 
+/** A replay is short, so the other workers need more of them while one waits for the end of an endless loop. */
+export const REPLAYS_IN_FLIGHT_MAX = 128;
+
 /** Injects each mutant and grades it. Many are in flight at a time; the results come in the order of `mutants`. */
 export async function* killMutants(mutants: readonly Mutant[], options: KillAllOptions): AsyncGenerator<ZooResult> {
   writeFiles(options.folder, referenceFiles());
@@ -34,6 +37,16 @@ export async function* killMutants(mutants: readonly Mutant[], options: KillAllO
     if (inFlight.length >= (options.inFlightMax ?? MUTANTS_IN_FLIGHT_MAX)) yield await inFlight.shift()!;
   }
   for (const result of inFlight) yield await result;
+}
+
+/** The kills among the results that differ from their records. */
+export function changedKills(results: readonly ZooResult[], recorded: KnownKills): KnownKills {
+  const kills = results.flatMap(({ part, bug, by: [test], seed }) => {
+    const id = `${part}/${bug}`;
+    const isSame = test === recorded[id]?.test && seed === recorded[id]?.seed;
+    return test === undefined || isSame ? [] : [[id, { test, seed }] as const];
+  });
+  return Object.fromEntries(kills);
 }
 
 /** Never rejects: the result says what failed. */

@@ -1,6 +1,8 @@
 import { endCommand } from '#cli/end-command';
 import { EXIT } from '#cli/exit-codes';
+import { printError } from '#cli/print';
 import { showProgress } from '#cli/progress/progress';
+import { asJson, writeFile } from '#grader/output/write-results';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { discardFiles, makeTemporaryFolder } from '#server/system/files';
 
@@ -29,4 +31,11 @@ export async function printAll<Result>(
     pool.close();
   }
   return results;
+}
+
+/** Writes the file of `--json`, if there is one. Returns false if that has failed, or if a result is broken. */
+export function saveResults(file: string | undefined, results: readonly { readonly broken?: string }[]): boolean {
+  const problems = writeFile('json', file, () => asJson(results));
+  for (const problem of problems) printError(problem);
+  return problems.length === 0 && results.every(({ broken }) => broken === undefined);
 }

@@ -2,7 +2,7 @@ import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { findMutants } from '#grader/mutants/mutants';
 
 import type { ZooResult } from './kill-mutant';
-import { printShrinking, printZoo, printZooResult } from './print-zoo';
+import { printShrinking, printSlowest, printZoo, printZooResult } from './print-zoo';
 
 const COLUMNS = 80;
 
@@ -18,6 +18,7 @@ function killed(bug: string, eventsShrunk: number | null = null, shrinkSeconds =
     virtualSeconds: 1,
     eventsShrunk,
     shrinkSeconds,
+    cpuSeconds: 1,
   };
 }
 
@@ -39,6 +40,12 @@ test('the sum repeats only the mutants that were not killed', () => {
   const broken = { ...survived, bug: 'c', broken: 'The patch does not apply.' };
   const expected = '\nSURVIVED  lab1/b\nBROKEN    lab1/c\n          The patch does not apply.\n1 of 3 mutants killed\n';
   expect(printZoo([killed('a'), survived, broken])).toBe(expected);
+});
+
+test('the slow mutants are listed, the slowest first', () => {
+  const results = [killed('a'), { ...killed('b'), cpuSeconds: 3 }, { ...killed('c'), cpuSeconds: 10.24 }];
+  const expected = '\nThe slowest mutants, of 14 s of CPU time in all:\n  10.2 s  lab1/c\n   3.0 s  lab1/b\n';
+  expect([printSlowest(results), printSlowest([killed('a')])]).toEqual([expected, '']);
 });
 
 test('the figures of shrinking name the largest, the slowest, and those above a bound', () => {

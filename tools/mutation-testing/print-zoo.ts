@@ -18,7 +18,7 @@ export function printZooResult(result: ZooResult): string {
 }
 
 function detailsOf({ broken, caught, by, unsafe, rule, seed, eventsShrunk }: ZooResult): string[] {
-  if (broken !== undefined) return [broken];
+  if (broken !== undefined) return broken.split('\n');
   if (!caught) return [];
   const others = by.length > 1 ? ` and ${by.length - 1} more` : '';
   const where = `by ${by[0]}${seed === null ? '' : `, seed ${seed}`}${others}`;
@@ -26,11 +26,24 @@ function detailsOf({ broken, caught, by, unsafe, rule, seed, eventsShrunk }: Zoo
   return [where, eventsShrunk === null ? rule! : `${rule}; ${eventsShrunk} events`, ...harm];
 }
 
-/** Formats the final summary: the mutants that were not killed, and the number of those that were. */
+/** Formats the final summary: the mutants that survived or are broken, and the number of killed ones. */
 export function printZoo(results: readonly ZooResult[]): string {
   const killed = results.filter(({ caught }) => caught).length;
-  const others = results.filter(({ caught }) => !caught).map((result) => printZooResult(result));
+  const others = results.filter(({ caught, broken }) => !caught || broken !== undefined).map(printZooResult);
   return `\n${others.join('')}${killed} of ${results.length} mutants killed\n`;
+}
+
+/** A typical replay takes a fraction of a second. */
+const SLOW_SECONDS = 2;
+
+/** Lists the ten slowest mutants. Empty if none is slow. */
+export function printSlowest(results: readonly ZooResult[]): string {
+  const slow = results.filter(({ cpuSeconds }) => cpuSeconds >= SLOW_SECONDS);
+  if (slow.length === 0) return '';
+  const total = results.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0);
+  const slowest = slow.toSorted((left, right) => right.cpuSeconds - left.cpuSeconds).slice(0, 10);
+  const lines = slowest.map((result) => `${result.cpuSeconds.toFixed(1).padStart(6)} s  ${nameOf(result)}\n`);
+  return `\nThe slowest mutants, of ${total.toFixed(0)} s of CPU time in all:\n${lines.join('')}`;
 }
 
 /** The target size of a shrunk failure. The report lists each mutant whose shrunk run has more events than this. */

@@ -26,6 +26,8 @@ export interface PlannedTest {
   readonly variation?: RunVariation;
   /** A missing coverage point does not fail the test. Default: false. */
   readonly isCoverageOptional?: boolean;
+  /** Runs the seeds without shared modules at once, so that a failing seed runs only once. Default: false. */
+  readonly expectsFailure?: boolean;
 }
 
 export interface Selection {

@@ -3,19 +3,14 @@
  * drawn ones. The nightly job draws enough of them to check the goals.
  */
 import type { Mutant } from '#grader/mutants/mutants';
-import { makePool } from '#grader/run/make-pool';
-import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { poolAndFolder } from '#tools/mutation-testing/testing/test-pool';
 
 import { measureExplanations } from '../explanations/measure-explanations';
 import { selectSuites } from '../select-mutants';
 import { type Draft, drawDrafts } from './draw-drafts';
 import { type DraftResult, explainDraft } from './explain-draft';
 
-const [pool, folder] = [makePool(1), makeTemporaryFolder('typekv-drafts-')];
-afterAll(() => {
-  pool.close();
-  discardFiles(folder);
-});
+const { pool, folder } = poolAndFolder();
 
 async function grade(drafts: readonly Draft[]): Promise<DraftResult[]> {
   const results: DraftResult[] = [];

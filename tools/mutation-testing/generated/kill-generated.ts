@@ -1,11 +1,12 @@
-/** Grades generated mutants. They have no recorded kills, so the run learns which tests to try first. */
+/** Grades generated mutants. If a recorded kill fails, a search follows, which learns which tests to try first. */
 import { availableParallelism } from 'node:os';
 
+import type { KnownKills } from '#grader/mutants/known-kills';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import { chunksOf } from '#grader/run/plan/seed-order';
 import { PARTS } from '#kit/parts';
-import type { ZooResult } from '#tools/mutation-testing/kill-mutant';
-import { type KillAllOptions, killMutants } from '#tools/mutation-testing/kill-mutants';
+import { type ZooResult, replayPlans } from '#tools/mutation-testing/kill-mutant';
+import { type KillAllOptions, REPLAYS_IN_FLIGHT_MAX, killMutants } from '#tools/mutation-testing/kill-mutants';
 import { printZooResult } from '#tools/mutation-testing/print-zoo';
 
 import type { GeneratedMutant } from './generate';
@@ -21,7 +22,8 @@ export interface GeneratedResult extends ZooResult {
 
 export interface GeneratedOptions extends Pick<KillAllOptions, 'pool' | 'folder'> {
   readonly harmless: readonly Harmless[];
-  /** Run only the first seeds of each test. */
+  readonly recorded: KnownKills;
+  /** Search with only the first seeds of each test. */
   readonly isQuick: boolean;
   readonly workers: number | undefined;
 }
@@ -31,13 +33,20 @@ const FIRST_SEEDS = 3;
 
 export async function* killGenerated(
   mutants: readonly GeneratedMutant[],
-  { pool, folder, harmless, isQuick, workers = availableParallelism() }: GeneratedOptions,
+  { pool, folder, harmless, recorded, isQuick, workers = availableParallelism() }: GeneratedOptions,
 ): AsyncGenerator<GeneratedResult> {
   const kills: Kill[] = [];
-  const order: KillAllOptions['order'] = (tests, mutant) =>
-    orderRuns(tests, kills, (mutant as GeneratedMutant).function, isQuick);
-  // Few mutants are in flight, so that each can learn from those before it.
-  const options = { pool, folder, order, inFlightMax: workers, known: undefined, all: false, shrink: false };
+  const order: KillAllOptions['order'] = (tests, mutant) => {
+    const kill = recorded[mutant.id];
+    // A record counts only if a grade still runs its seed.
+    const graded = tests.filter(({ seeds }) => (kill?.seed ?? 1) <= seeds);
+    const replays = kill === undefined ? [] : replayPlans(graded, kill);
+    return [...replays, ...orderRuns(tests, kills, (mutant as GeneratedMutant).function, isQuick)];
+  };
+  // If most mutants need a search, few are in flight, so that each can learn from those before it.
+  const searches = mutants.filter(({ id }) => !(id in recorded)).length;
+  const inFlightMax = searches > mutants.length / 2 ? workers : REPLAYS_IN_FLIGHT_MAX;
+  const options = { pool, folder, order, inFlightMax, known: undefined, all: false, shrink: false };
   let done = 0;
   for await (const result of killMutants(mutants, options)) {
     const { id, change, function: inside } = mutants[done++]!;
