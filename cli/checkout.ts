@@ -23,6 +23,7 @@ import type { Rounds } from './soak/rounds';
 export interface Checkout {
   buildDist(dist: string): Promise<void>;
   bundleStep(step: AutograderStep): Promise<Uint8Array>;
+  cachedResult<Result>(root: string, name: string, compute: () => Result): Promise<Result>;
   checkParts(parts: readonly Part[]): Promise<readonly Finding[]>;
   debuggerPrograms(): Promise<DebuggerPrograms>;
   generateGuidedStubs(root: string): Promise<ReadonlyMap<string, string>>;
@@ -46,6 +47,7 @@ const FILES: Readonly<Record<keyof Functions, string>> = {
   assignsOnlyOwnLabs: '#teach/pack/only-own-labs',
   buildDist: '#tools/package/build-dist',
   bundleStep: '#tools/package/bundle-step',
+  cachedResult: '#tools/package/cached-build',
   checkParts: '#tools/check-parts',
   courseToTry: '#teach/own-tests/own-tests',
   debuggerPrograms: '#browser/build/debugger-programs',

@@ -58,7 +58,8 @@ async function pack(file: string, options: PackOptions): Promise<void> {
   const folder = makeTemporaryFolder('typekv-pack-');
   try {
     showProgress('Copying the files of the package');
-    const files = (IS_INSTALLED ? installedFiles() : checkoutFiles()).filter((name) => isIncluded(name, edition));
+    const all = IS_INSTALLED ? installedFiles() : await checkoutFiles();
+    const files = all.filter((name) => isIncluded(name, edition));
     if (extraTests !== undefined) checkImports(extraTests, files);
     for (const path of files) write(join(folder, path), contentOf(path, edition));
     // Only a checkout can build `dist/`. An installed package already contains it.
@@ -114,8 +115,12 @@ function installedFiles(): readonly string[] {
 }
 
 /** The files that `files` in `package.json` selects, without `dist/`, which may be outdated. */
-function checkoutFiles(): readonly string[] {
-  const output = runNpm(PROJECT_ROOT, ['pack', '--dry-run', '--json', '--ignore-scripts']);
+async function checkoutFiles(): Promise<readonly string[]> {
+  // npm compresses the whole package to list its files, which takes seconds.
+  const entry = `files-npm-${runNpm(PROJECT_ROOT, ['--version']).trim()}`;
+  const output = await fromCheckout('cachedResult')(PROJECT_ROOT, entry, () =>
+    runNpm(PROJECT_ROOT, ['pack', '--dry-run', '--json', '--ignore-scripts']),
+  );
   return listedFiles(output).filter((name) => !name.startsWith('dist/') && !name.split('/').some(isLitter));
 }
 
@@ -153,6 +158,7 @@ function forStudents(dependencies: Dependencies): Dependencies {
 function packageFile(course: Course, { guided = false }: PackOptions): string {
   const file = JSON.parse(readProjectFile('package.json')) as {
     readonly typekv?: { readonly help?: string };
+    readonly files: readonly string[];
     readonly dependencies: Dependencies;
     readonly optionalDependencies: Dependencies;
   };
@@ -168,6 +174,9 @@ function packageFile(course: Course, { guided = false }: PackOptions): string {
     ...file,
     typekv: Object.keys(settings).length > 0 ? settings : undefined,
     scripts: undefined,
+    // Only the public files of grader/ were copied, so public-files.ts may accept the whole folder of each part. The
+    // exact patterns are slow: npm 12 makes a rule for each file that matches, and compares each file with each rule.
+    files: ['grader', 'grader/parts/*', ...file.files.filter((pattern) => !/^grader\b/.test(pattern))],
     dependencies: forStudents(file.dependencies),
     optionalDependencies: forStudents(file.optionalDependencies),
   };

@@ -8,6 +8,7 @@ import { queuedRounds } from '#teach/queued-rounds';
 import { checkParts } from '#tools/check-parts';
 import { buildDist } from '#tools/package/build-dist';
 import { bundleStep } from '#tools/package/bundle-step';
+import { cachedResult } from '#tools/package/cached-build';
 import { renderSite } from '#tools/site/render-site';
 import { generateGuidedStubs } from '#tools/stubs/generate-stubs';
 import { withLaterStubs } from '#tools/stubs/later-stubs';
@@ -16,6 +17,7 @@ import { withLaterStubs } from '#tools/stubs/later-stubs';
 const FUNCTIONS: Checkout = {
   buildDist,
   bundleStep,
+  cachedResult,
   checkParts,
   debuggerPrograms,
   generateGuidedStubs,

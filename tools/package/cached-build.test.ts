@@ -9,8 +9,8 @@ let root: string;
 let builds: number;
 
 /** Returns the number of the build whose files are in the output. */
-async function build(meanwhile = (): void => undefined): Promise<number[]> {
-  const output = join(root, 'dist');
+async function build(meanwhile = (): void => undefined, name = 'one'): Promise<number[]> {
+  const output = join(root, 'dist', name);
   await cachedBuild({ name: 'dist', root, output }, () => {
     writeFiles(output, new Map([['a/.b', Uint8Array.of(0xff, ++builds)]]));
     return Promise.resolve(meanwhile());
@@ -27,11 +27,9 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-test('an unchanged checkout gets the same bytes without a second build', async () => {
-  expect([await build(), await build()]).toEqual([
-    [0xff, 1],
-    [0xff, 1],
-  ]);
+test('an unchanged checkout is built once, even if two callers ask at the same time', async () => {
+  const results = [...(await Promise.all([build(), build(undefined, 'other')])), await build()];
+  expect(results).toEqual(Array(3).fill([0xff, 1]));
 });
 
 test.each([
