@@ -1,6 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { readControlFile } from '#server/directory/control-file';
@@ -18,7 +19,7 @@ export interface Walk {
   /** The path of the page in the repository. */
   readonly page: string;
   /** The anchors of the sections. Default: the whole page. */
-  readonly sections?: readonly string[];
+  readonly sections?: readonly string[] | undefined;
   /** A program that must be installed. */
   readonly needs?: string;
   /** The folders of `labs/` that the reader has written, such as `lab2a`. The others have stubs. Default: all. */
@@ -33,13 +34,12 @@ export interface Walk {
   readonly varying?: readonly RegExp[];
 }
 
-/**
- * The timeout of a walk's test. A walk that installs TypeKV also builds the package, packs editions, and runs commands
- * that take minutes, such as `lab check`.
- */
-export function timeoutOf({ installs }: Partial<Walk>): number {
-  return installs === true ? 900_000 : 300_000;
+export function stepsOf({ page, sections }: Walk): Step[] {
+  return readSteps(readFileSync(join(PROJECT_ROOT, page), 'utf8'), sections);
 }
+
+/** How often a reader repeats `cluster status`, with a pause of a second, before the page counts as wrong. */
+const LOOKS_MAX = 100;
 
 /** The process ids that pages use in `kill`: the leader first. */
 const PROCESSES = ['4712', '4711', '4713'];
@@ -55,15 +55,11 @@ export class PageReader {
   /** The directory of the last cluster that was started, and the ids of the stores that `PROCESSES` stand for. */
   private cluster: { readonly directory: string; storeIds?: readonly number[] } | undefined;
 
-  /**
-   * @param home the folder in which the reader runs TypeKV
-   * @param stepMs how long one step may take
-   */
+  /** @param home the folder in which the reader runs TypeKV */
   private constructor(
     private readonly root: string,
     readonly home: string,
     readonly here: CommandsHere,
-    private readonly stepMs: number,
     start = home,
   ) {
     const variables = Object.entries(withoutNpm()).filter(([name]) => !name.startsWith('TYPEKV_'));
@@ -71,19 +67,16 @@ export class PageReader {
     this.shell = { ...Object.fromEntries(variables), PATH, PWD: start };
   }
 
-  static async arrive(walk: Partial<Walk> = {}): Promise<PageReader> {
-    const { written = ['.'], installs } = walk;
-    // A step fails before the test times out, so that the failure names the step.
-    const stepMs = timeoutOf(walk) / 2;
+  static async arrive({ written = ['.'], installs }: Partial<Walk> = {}): Promise<PageReader> {
     if (installs === true) {
       const course = mkdtempSync(join(tmpdir(), 'typekv course '));
       const here = await CommandsHere.withFreePorts('npx typekv');
-      return new PageReader(course, join(course, 'teaching'), here, stepMs, course);
+      return new PageReader(course, join(course, 'teaching'), here, course);
     }
     // Inside of the checkout, a script finds the packages and the settings of TypeScript.
     mkdirSync(join(PROJECT_ROOT, '.cache'), { recursive: true });
     const root = mkdtempSync(join(PROJECT_ROOT, '.cache', 'page-'));
-    const reader = new PageReader(root, join(root, 'typekv'), await CommandsHere.withFreePorts(), stepMs);
+    const reader = new PageReader(root, join(root, 'typekv'), await CommandsHere.withFreePorts());
     const labs = join(reader.home, 'labs');
     cpSync(join(PROJECT_ROOT, 'labs'), labs, { recursive: true });
     for (const part of written) cpSync(join(PROJECT_ROOT, 'reference', part), join(labs, part), { recursive: true });
@@ -91,39 +84,41 @@ export class PageReader {
   }
 
   /** @throws at the first step that does not do what the page says */
-  async follow({ page, sections, skipped = {}, before = {}, varying = [] }: Walk): Promise<void> {
-    const steps = readSteps(readFileSync(join(PROJECT_ROOT, page), 'utf8'), sections);
-    const begins = (step: Step, start: string): boolean => step.kind === 'command' && step.text.startsWith(start);
-    for (const step of steps) {
-      for (const [start, act] of Object.entries(before)) if (begins(step, start)) await act(this);
-      if (Object.keys(skipped).some((start) => begins(step, start))) continue;
-      await this.take(step, varying).catch((error: Error) => {
-        throw new Error(`${page}:${step.line}: ${error.message}`);
-      });
-    }
+  async follow(walk: Walk): Promise<void> {
+    for (const step of stepsOf(walk)) await this.followStep(walk, step);
+    this.assertServersRun();
+  }
+
+  async followStep({ page, skipped = {}, before = {}, varying = [] }: Walk, step: Step): Promise<void> {
+    const beginsWith = (start: string): boolean => step.kind === 'command' && step.text.startsWith(start);
+    for (const [start, act] of Object.entries(before)) if (beginsWith(start)) await act(this);
+    if (Object.keys(skipped).some(beginsWith)) return;
+    await this.take(step, varying).catch((error: Error) => {
+      throw new Error(`${page}:${step.line}: ${error.message}`);
+    });
+  }
+
+  assertServersRun(): void {
     for (const server of this.servers) this.assertRuns(server);
   }
 
   /** Runs a command as if a page had it, with the lines `shown` below it. Returns its output. */
   async type(command: string, shown: readonly string[] = [], varying: readonly RegExp[] = []): Promise<string> {
-    const deadline = AbortSignal.timeout(this.stepMs);
     const text = /^kill /.test(command) ? await this.withProcesses(command) : command;
     if (/typekv cluster(?: --|$)/.test(text))
       this.cluster = { directory: resolve(this.shell.PWD, /--directory (\S+)/.exec(text)?.[1] ?? '.cluster') };
-    const lastLook = Date.now() + this.stepMs / 2;
     const isServer = keepsRunning(text);
     const expected = shown.some((line) => line.trim() !== '') ? shown : ['…'];
     const compare = (printed: string): string | undefined =>
       difference(expected, this.here.output(printed), { varying, isWhole: !isServer });
-    for (;;) {
+    for (let looks = 1; ; looks++, await sleep(1_000)) {
       const terminal = this.open(text);
-      await terminal.until((printed) => isServer && compare(printed) === undefined, deadline);
+      await (isServer ? terminal.until((printed) => compare(printed) === undefined) : terminal.ended);
       const { status, printed } = terminal;
       const problem = compare(printed);
-      if (problem !== undefined && status === 0 && text.includes('cluster status') && Date.now() < lastLook) continue;
+      if (problem !== undefined && status === 0 && text.includes('cluster status') && looks < LOOKS_MAX) continue;
       if (problem !== undefined) throw this.failure(terminal, problem);
       if (isServer) this.servers.push(terminal);
-      else if (status === undefined) throw this.failure(terminal, 'The command does not end.');
       else if (status !== 0 && expected.every((line) => line.trim() === '…'))
         throw this.failure(terminal, `The command has ended with exit code ${status}.`);
       else this.shell = terminal.shell;
@@ -159,7 +154,7 @@ export class PageReader {
         // The news of several processes can arrive in any order.
         for (const line of step.shown) {
           const compare = (): string | undefined => difference([line], this.here.output(server.printed), { varying });
-          await server.until(() => compare() === undefined, AbortSignal.timeout(this.stepMs));
+          await server.until(() => compare() === undefined);
           const problem = compare();
           if (problem !== undefined) throw this.failure(server, problem);
         }

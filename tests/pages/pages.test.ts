@@ -1,11 +1,8 @@
 /** Goal: no page has a sequence of commands that no test runs, and the test reads a page as README.md says. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-
 import { DOCUMENTS } from '#cli/docs/navigation';
-import { PROJECT_ROOT } from '#grader/root';
 
 import { NOT_WALKED, WALKS } from './followed-pages';
+import { stepsOf } from './page-reader';
 import { readSteps } from './page-steps';
 import { difference } from './shown-output';
 
@@ -13,8 +10,7 @@ import { difference } from './shown-output';
 const INDEPENDENT = /^(?:npm ci$|(?:npx typekv|npm run) (?:grade|next|soak|debug|docs|bench|torture)\b)/;
 
 function commands(page: string, sections?: readonly string[]): { line: number; text: string }[] {
-  const steps = readSteps(readFileSync(join(PROJECT_ROOT, page), 'utf8'), sections);
-  return steps.flatMap((step) => (step.kind === 'command' ? step : []));
+  return stepsOf({ page, sections }).flatMap((step) => (step.kind === 'command' ? step : []));
 }
 
 test('every sequence of commands is in followed-pages.ts', () => {
@@ -44,7 +40,7 @@ test('followed-pages.ts names only commands that its pages have', () => {
 
 test('a page has told its reader to save each script that it runs', () => {
   const unsaved = WALKS.flatMap(({ page, sections }) => {
-    const steps = readSteps(readFileSync(join(PROJECT_ROOT, page), 'utf8'), sections);
+    const steps = stepsOf({ page, sections });
     const scripts = commands(page, sections).flatMap(({ text }) => /^npx ts-node (\S+)/.exec(text)?.[1] ?? []);
     return scripts.filter((script) => !steps.some((step) => step.kind === 'file' && step.name === script));
   });

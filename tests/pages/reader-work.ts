@@ -1,12 +1,13 @@
 /** What the readers of the manual do by hand between two commands: write code, download submissions, and so on. */
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { zipSync } from 'fflate';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { VERSION } from '#grader/version';
 import { sampleCourse } from '#teach/own-tests/testing/sample-course';
+import { cachedBuild } from '#tools/package/cached-build';
 
 import { UserFolder } from '../cli/testing/user-folder';
 import type { PageReader } from './page-reader';
@@ -18,37 +19,32 @@ export function writeUnsyncedLab1(project: string): void {
   writeFileSync(file, readFileSync(file, 'utf8').replace('{ sync: true }', '{ sync: false }'));
 }
 
-/** The name and the bytes of the package, which all readers share. */
-let packed: Promise<readonly [string, Uint8Array]> | undefined;
-
-/** Puts the package beside the reader's folder. */
+/** Puts the package beside the reader's folder. All readers share one build of it. */
 export async function receivePackage({ home }: PageReader): Promise<void> {
-  const [name, bytes] = await (packed ??= packCheckout());
-  writeFileSync(join(home, '..', name), bytes);
+  const output = join(home, '..', 'package');
+  const name = `typekv-${VERSION}.tgz`;
+  // `dist/` must not appear in the checkout, so npm packs a copy. The checkout builds it, because it has the caches.
+  await cachedBuild({ name: 'package', root: PROJECT_ROOT, output }, async () => {
+    await new UserFolder(output).output(`
+      set -e
+      mkdir copy && cd "${PROJECT_ROOT}"
+      git ls-files -z -co --exclude-standard | tar --null -cT - | tar -xC "${output}/copy"
+      node -r ./harness/typescript/register.js tools/package/prepack.ts "${output}/copy/dist"
+      cd "${output}/copy" && npm pack --ignore-scripts --pack-destination .. && cd .. && rm -r copy`);
+  });
+  renameSync(join(output, name), join(home, '..', name));
 }
 
-/** Runs `npm pack` in a copy of the checkout, because it writes `dist/`. */
-async function packCheckout(): Promise<readonly [string, Uint8Array]> {
-  const folder = makeTemporaryFolder('typekv-package-');
-  try {
-    await new UserFolder(folder).output(`
-      set -e
-      mkdir checkout && ln -s "${PROJECT_ROOT}/node_modules" checkout/
-      (cd "${PROJECT_ROOT}" && git ls-files -z -co --exclude-standard | tar --null -cT -) | tar -xC checkout
-      cd checkout && npm pack --pack-destination ..`);
-    const name = readdirSync(folder).find((each) => each.endsWith('.tgz'))!;
-    return [name, readFileSync(join(folder, name))];
-  } finally {
-    discardFiles(folder);
-  }
+/** Writes `submissions.zip` as Canvas does. Ada's archive has the files of `lab1` in its folder `labs`. */
+function writeDownload(folder: string, lab1: string, labs: string): void {
+  const files = readdirSync(lab1).map((name) => [`${labs}/lab1/${name}`, readFileSync(join(lab1, name))] as const);
+  const download = zipSync({ 'lovelaceada_123_4567_my-kv.zip': zipSync(Object.fromEntries(files)) });
+  writeFileSync(join(folder, 'submissions.zip'), download);
 }
 
 /** Downloads Ada's lab1 and the roster from Canvas, and puts them beside the reader's folder. */
 export function downloadFromCanvas({ home }: PageReader): void {
-  const lab1 = join(PROJECT_ROOT, 'reference', 'lab1');
-  const files = readdirSync(lab1).map((name) => [`my-kv/labs/lab1/${name}`, readFileSync(join(lab1, name))] as const);
-  const download = zipSync({ 'lovelaceada_123_4567_my-kv.zip': zipSync(Object.fromEntries(files)) });
-  writeFileSync(join(home, '..', 'submissions.zip'), download);
+  writeDownload(join(home, '..'), join(PROJECT_ROOT, 'reference', 'lab1'), 'my-kv/labs');
   const roster = ['Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (77)', '"Lovelace, Ada",123,,ada,A,'];
   writeFileSync(join(home, '..', 'roster.csv'), roster.join('\n'));
 }
@@ -62,10 +58,7 @@ function assistantsCourse(): string {
 export async function gradeForAssistant(reader: PageReader): Promise<void> {
   const course = join(reader.home, '..');
   writeUnsyncedLab1(join(course, 'ada'));
-  const lab1 = join(course, 'ada', 'labs', 'lab1');
-  const files = readdirSync(lab1).map((name) => [`labs/lab1/${name}`, readFileSync(join(lab1, name))] as const);
-  const download = zipSync({ 'lovelaceada_123_4567_my-kv.zip': zipSync(Object.fromEntries(files)) });
-  writeFileSync(join(course, 'submissions.zip'), download);
+  writeDownload(course, join(course, 'ada', 'labs', 'lab1'), 'labs');
   writeFileSync(join(course, 'course.yml'), assistantsCourse().replace(/ +students:[^]*/, ''));
   await reader.type('npx typekv class ../submissions.zip --course ../course.yml --out ../grades/store');
 }

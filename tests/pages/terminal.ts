@@ -12,6 +12,9 @@ const PRELUDE = [
   "trap 'env -0 >&3' EXIT",
 ].join('\n');
 
+/** This ends just before our runner would end an idle test, so that the failure can show the output. */
+const SILENCE_MS_MAX = 240_000;
+
 /** A terminal in which bash runs one command. */
 export class Terminal {
   /** Standard output and standard error together. */
@@ -46,10 +49,14 @@ export class Terminal {
     return Object.fromEntries(pairs.filter(([name]) => name !== '')) as Shell;
   }
 
-  /** Completes when `holds` is true for the output, the command has ended, or `deadline` is aborted. */
-  async until(holds: (printed: string) => boolean, deadline: AbortSignal): Promise<void> {
-    while (this.status === undefined && !deadline.aborted && !holds(this.printed))
-      await Promise.race([once(this.child.stdout!, 'data', { signal: deadline }).catch(() => undefined), this.ended]);
+  /** Completes when `holds` is true for the output, the command has ended, or it has been silent for long. */
+  async until(holds: (printed: string) => boolean): Promise<void> {
+    let isSilent = false;
+    while (this.status === undefined && !isSilent && !holds(this.printed)) {
+      const signal = AbortSignal.timeout(SILENCE_MS_MAX);
+      await Promise.race([once(this.child.stdout!, 'data', { signal }).catch(() => undefined), this.ended]);
+      isSilent = signal.aborted;
+    }
   }
 
   /** Sends a signal to all processes of the command, and completes when they have ended. */
