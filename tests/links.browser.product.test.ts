@@ -10,16 +10,16 @@ import { pathToFileURL } from 'node:url';
 import { runInNewContext } from 'node:vm';
 
 import { strToU8, unzipSync, zipSync } from 'fflate';
-import { type Browser, type Page, chromium } from 'playwright-core';
+import type { Page } from 'playwright-core';
 
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { PROJECT_ROOT } from '#grader/root';
-import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { describeInBrowser, openPrivateTab } from '#harness/report/testing/chromium';
 import { deadLinks, linksIn } from '#teach/testing/dead-links';
 import { PARTS } from '#kit/parts';
 import { writeFiles } from '#server/system/files';
 import { FREE_PLAY_PAGE } from '#tools/site/figures';
-import { renderSite } from '#tools/site/render-site';
+import { writeOurSite } from '#tools/site/testing/our-site';
 
 import { runTypekv } from './cli/testing/run-typekv';
 
@@ -33,7 +33,7 @@ interface SearchData {
 
 test('each link of the site and each result of its search leads somewhere', async () => {
   const output = join(folder, 'site');
-  await renderSite({ output });
+  await writeOurSite(output);
   const window: { TYPEKV_SEARCH?: SearchData } = {};
   runInNewContext(readFileSync(join(output, 'assets', 'search-index.js'), 'utf8'), { window });
   const { index, tests } = window.TYPEKV_SEARCH!;
@@ -58,7 +58,6 @@ function handIn(student: string, source: string, change = (text: string) => text
 
 describeInBrowser('the pages of a class', () => {
   const out = join(folder, 'grades');
-  let browser: Browser;
   let page: Page;
   const openOverview = (): Promise<unknown> => page.goto(pathToFileURL(join(out, 'index.html')).href);
 
@@ -75,11 +74,8 @@ describeInBrowser('the pages of a class', () => {
     writeFileSync(roster, 'name\nAda\nBen\nCem\nDee\nEva\nFay\n');
     const options = ['--parts', 'lab1', '--seeds', '1', '--workers', '1', '--allow-no-sandbox'];
     expect((await runTypekv('class', download, '--out', out, '--roster', roster, ...options)).stderr).toBe('');
-    browser = await chromium.launch(CHROMIUM);
-    page = await browser.newPage();
-    page.setDefaultTimeout(60_000);
+    page = await openPrivateTab();
   });
-  afterAll(() => browser?.close());
 
   test('each link of the overview, of the pages of students and of their reports leads somewhere', () => {
     expect(linksIn(out).filter(({ page }) => page.includes('reports'))).not.toEqual([]);

@@ -7,14 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { type BrowserContext, type Page, chromium } from 'playwright-core';
+import type { Page } from 'playwright-core';
 
 import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { renderDebugger } from '#cli/debug/html/page';
 import type { DebuggedRun } from '#cli/debug/messages';
 import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
 import { PROJECT_ROOT } from '#grader/root';
-import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { describeInBrowser, openPrivateTab } from '#harness/report/testing/chromium';
 
 const FOLDER = '/typekv/labs/lab2a';
 
@@ -38,11 +38,8 @@ function mistakenElections(): DebuggedRun {
 }
 
 describeInBrowser('the debugger', () => {
-  // The timeout is long, because a browser is slow on a busy machine.
-  jest.setTimeout(120_000);
   const folder = mkdtempSync(join(tmpdir(), 'typekv-debugger-'));
   const complaints: string[] = [];
-  let browser: BrowserContext;
   let page: Page;
   /** Waits until the page shows the run after this many events of the simulation. */
   const arriveAt = (position: number): Promise<unknown> =>
@@ -51,17 +48,13 @@ describeInBrowser('the debugger', () => {
   beforeAll(async () => {
     const file = join(folder, 'debugger.html');
     writeFileSync(file, renderDebugger({ run: mistakenElections(), ...(await debuggerPrograms()) }));
-    browser = await chromium.launchPersistentContext(join(folder, 'profile'), CHROMIUM);
-    page = await browser.newPage();
+    page = await openPrivateTab();
     page.on('console', (message) => message.type() === 'error' && complaints.push(message.text()));
     page.on('pageerror', (error) => complaints.push(error.message));
     await page.goto(pathToFileURL(file).href);
   });
 
-  afterAll(async () => {
-    await browser.close();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   test('the page opens on the story, and one click later it marks the vote that changed', async () => {
     await page.locator('.story-broken').waitFor();

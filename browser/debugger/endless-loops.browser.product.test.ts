@@ -7,13 +7,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { type Browser, type Page, chromium } from 'playwright-core';
+import type { Page } from 'playwright-core';
 
 import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { renderDebugger } from '#cli/debug/html/page';
 import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
 import { PROJECT_ROOT } from '#grader/root';
-import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { describeInBrowser, openPrivateTab } from '#harness/report/testing/chromium';
 
 const FOLDER = '/typekv/labs/lab2a';
 const JUMPING_CLOCK = "'use strict'; { let nowMs = 0; performance.now = () => (nowMs += 3000); }";
@@ -27,7 +27,7 @@ describeInBrowser('the debugger, on a very slow machine', () => {
   const lines = files['election.ts']!.split('\n');
   const at = lines.findIndex((line) => line.includes('state.vote === 0 || state.vote === message.from'));
   const place = `labs/lab2a/election.ts:${at + 1}`;
-  let browser: Browser;
+  let tab: Page;
 
   async function load(statement: string): Promise<Page> {
     const election = lines.toSpliced(at, 0, statement).join('\n') + HELPERS;
@@ -43,8 +43,7 @@ describeInBrowser('the debugger, on a very slow machine', () => {
     const programs = await debuggerPrograms();
     const file = join(folder, 'debugger.html');
     writeFileSync(file, renderDebugger({ run, ...programs, worker: JUMPING_CLOCK + programs.worker }));
-    const page = await browser.newPage();
-    page.setDefaultTimeout(120_000);
+    const page = (tab = await openPrivateTab());
     await page.clock.install();
     await page.goto(pathToFileURL(file).href);
     return page;
@@ -56,12 +55,8 @@ describeInBrowser('the debugger, on a very slow machine', () => {
     return page;
   }
 
-  beforeAll(async () => (browser = await chromium.launch(CHROMIUM)));
-  afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
-  afterAll(async () => {
-    await browser.close();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  afterEach(() => tab.close());
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   test('a long loop that ends is no failure', async () => {
     const page = await openWith('sum(100_000);');
@@ -71,7 +66,7 @@ describeInBrowser('the debugger, on a very slow machine', () => {
   test('a built-in function that hangs is stopped after 100 s, and is not called a loop', async () => {
     const page = await load(`/^(a+)+$/.test('a'.repeat(100) + 'b');`);
     await page.locator('#place', { hasText: 'repeating the run' }).waitFor();
-    for (let i = 0; i < 30 && (await page.isHidden('#status')); i++) {
+    while (await page.isHidden('#status')) {
       await page.waitForTimeout(1_000);
       await page.clock.runFor(20_000);
     }

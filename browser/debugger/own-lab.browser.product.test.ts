@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { type Browser, type Page, chromium } from 'playwright-core';
+import type { Page } from 'playwright-core';
 
 import { debuggerPrograms } from '#browser/build/debugger-programs';
 import { debuggedRun } from '#cli/debug/debugged-run';
@@ -19,7 +19,7 @@ import { testById } from '#grader/catalogue/suites';
 import { RELAY_FILES, writeRelaySolution } from '#grader/lab/testing/relay-lab';
 import { select } from '#grader/run/plan/plan';
 import { newLoader } from '#grader/worker/run-task';
-import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { describeInBrowser, openPrivateTab } from '#harness/report/testing/chromium';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { DecisionAt } from '#harness/simulation/decisions/decision';
 import { combineHashes } from '#harness/trace/hash';
@@ -35,9 +35,7 @@ const KEEP_MOMENT = `Worker = class extends Worker {
 }`;
 
 describeInBrowser('the debugger in an own lab', () => {
-  jest.setTimeout(120_000);
   let folder: string;
-  let browser: Browser;
   let page: Page;
 
   async function open(test: string): Promise<void> {
@@ -76,17 +74,13 @@ describeInBrowser('the debugger in an own lab', () => {
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'typekv-debugger-'));
     writeRelaySolution(folder);
-    browser = await chromium.launch(CHROMIUM);
-    page = await browser.newPage();
+    page = await openPrivateTab();
     await page.addInitScript(KEEP_MOMENT);
     await open('keeps');
     await page.getByRole('button', { name: 'Open the run' }).click();
   });
 
-  afterAll(async () => {
-    await browser.close();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   test('the run ends with the hash and the failure of the command line', () => expectEndAsInNode([]));
 

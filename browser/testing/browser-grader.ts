@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { type Page, chromium } from 'playwright-core';
+import type { Page } from 'playwright-core';
 
 import { bundle } from '#browser/build/bundle';
 import { precompile } from '#browser/playground/types/precompile';
 import { precompiledFiles } from '#cli/debug/precompiled';
 import { below, givenSources, sourcesIn } from '#cli/debug/solution-files';
 import { PROJECT_ROOT } from '#grader/root';
-import { CHROMIUM } from '#harness/report/testing/chromium';
+import { launchWithProfile } from '#harness/report/testing/chromium';
 import { PART_FOLDERS } from '#kit/parts';
 
 import type { GradingRequest, GradingResult, PlannedSeeds } from './grading';
@@ -38,7 +38,7 @@ export async function startBrowserGrader(): Promise<BrowserGrader> {
     bundle('browser/testing/grading-page.ts'),
   ]);
   const home = mkdtempSync(join(tmpdir(), 'typekv-browser-'));
-  const browser = await chromium.launchPersistentContext(join(home, 'profile'), CHROMIUM);
+  const browser = await launchWithProfile();
   writeFileSync(join(home, 'page.js'), page);
   writeFileSync(join(home, 'page.html'), '<!doctype html><title>Grader</title><script src="page.js"></script>');
   const tab = await browser.newPage();

@@ -17,32 +17,30 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 
-import { chromium } from 'playwright-core';
+import type { BrowserContext } from 'playwright-core';
 
 import { commandsIn } from '#cli/commands';
 import { EXIT } from '#cli/exit-codes';
 import { PROJECT_ROOT } from '#grader/root';
 import type { GradeResults } from '#grader/run/results';
-import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { describeInBrowser, launchWithProfile } from '#harness/report/testing/chromium';
 import { LABS } from '#kit/parts';
 import { freePorts } from '#server/supervisor/free-ports';
 import { SECRET } from '#teach/own-tests/testing/sample-course';
 import { deadLinks, linksIn } from '#teach/testing/dead-links';
 import { paste } from '#tools/site/playground/testing/playground-site';
 
-import { STUDENT, copySolution, installEdition, removeEdition } from './testing/installed-edition';
+import { STUDENT, copySolution, installEditionForTests } from './testing/installed-edition';
 import { LanguageServer } from './testing/language-server';
 import { missingNamedFiles } from './testing/named-files';
+import type { Ended } from './testing/run-typekv';
 import { pageScripts } from './testing/user-folder';
-
-jest.setTimeout(900_000);
 
 const REFERENCE = join(PROJECT_ROOT, 'reference');
 
 const { student, project, home } = STUDENT;
 
-beforeAll(installEdition);
-afterAll(removeEdition);
+installEditionForTests();
 
 function textsIn(folder: string, name: RegExp): string[] {
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((each) => name.test(each));
@@ -182,52 +180,60 @@ describe('a new project', () => {
   });
 
   describeInBrowser('the pages', () => {
+    let browser: BrowserContext;
+    beforeAll(async () => (browser = await launchWithProfile()));
+    afterAll(() => browser.close());
+
     test('figures play, hints are closed, and a link to a file shows the file of the student', async () => {
       appendFileSync(join(project.path, 'labs', 'lab1', 'raw-api.ts'), '// My <b>own</b> $& line.\n');
       const [address] = /^file:.*$/m.exec(await project.output('npm run docs')) ?? [];
-      const browser = await chromium.launchPersistentContext(join(student.path, 'profile'), CHROMIUM);
-      try {
-        const page = await browser.newPage();
-        await page.goto(address!);
-        const figure = page.locator('.story-auto');
-        await figure.getByText('Kill the leader', { exact: true }).click();
-        await figure.locator('.story-now', { hasText: 'The leader is dead' }).waitFor();
+      const page = await browser.newPage();
+      await page.goto(address!);
+      const figure = page.locator('.story-auto');
+      await figure.getByText('Kill the leader', { exact: true }).click();
+      await figure.locator('.story-now', { hasText: 'The leader is dead' }).waitFor();
 
-        await page.getByRole('main').getByRole('link', { name: 'StandaloneKV', exact: true }).click();
-        await page.locator('details.hint').first().waitFor();
-        expect(await page.locator('details.hint[open]').count()).toBe(0);
-        await page.getByRole('link', { name: 'raw-api.ts' }).first().click();
-        await page.getByText(join(project.path, 'labs', 'lab1', 'raw-api.ts')).waitFor();
-        expect(await page.locator('pre').textContent()).toContain('// My <b>own</b> $& line.');
-      } finally {
-        await browser.close();
-      }
+      await page.getByRole('main').getByRole('link', { name: 'StandaloneKV', exact: true }).click();
+      await page.locator('details.hint').first().waitFor();
+      expect(await page.locator('details.hint[open]').count()).toBe(0);
+      await page.getByRole('link', { name: 'raw-api.ts' }).first().click();
+      await page.getByText(join(project.path, 'labs', 'lab1', 'raw-api.ts')).waitFor();
+      expect(await page.locator('pre').textContent()).toContain('// My <b>own</b> $& line.');
     });
 
     test('a lesson leads to the playground, which has no reference, and grades and checks code', async () => {
       const [address] = /^file:.*$/m.exec(await project.output('npx typekv docs lab1')) ?? [];
       expect(readdirSync(join(project.path, 'site', 'assets', 'playground'))).not.toContain('reference.js');
-      const browser = await chromium.launchPersistentContext(join(student.path, 'profile'), CHROMIUM);
-      try {
-        browser.setDefaultTimeout(300_000);
-        const page = await browser.newPage();
-        await page.goto(address!);
-        await page.getByRole('link', { name: 'Write this part in the browser' }).click();
-        await page.getByRole('button', { name: 'Test this task' }).click();
-        const results = page.getByRole('region', { name: 'Results' });
-        await results.getByText(/^\d+ of \d+ points|^The tests cannot run/).waitFor();
-        expect(await results.innerText()).toContain('StandaloneStorage.constructor');
-        await paste(page, 'raw-api.ts', "export const wrong: number = 'text';");
-        await page.locator('.cm-lintRange-error').first().waitFor();
-      } finally {
-        await browser.close();
-      }
+      const page = await browser.newPage();
+      await page.goto(address!);
+      await page.getByRole('link', { name: 'Write this part in the browser' }).click();
+      await page.getByRole('button', { name: 'Test this task' }).click();
+      const results = page.getByRole('region', { name: 'Results' });
+      await results.getByText(/^\d+ of \d+ points|^The tests cannot run/).waitFor();
+      expect(await results.innerText()).toContain('StandaloneStorage.constructor');
+      await paste(page, 'raw-api.ts', "export const wrong: number = 'text';");
+      await page.locator('.cm-lintRange-error').first().waitFor();
     });
   });
 });
 
 describe('a project with a complete solution', () => {
   beforeAll(copySolution);
+
+  const API = 'labs/lab1/raw-api.ts';
+
+  /** Runs a command while the file `API` is changed. */
+  function runChanged(command: string, change: (code: string) => string): Promise<Ended> {
+    const code = project.read(API);
+    project.write(API, change(code));
+    return project.run(command).finally(() => project.write(API, code));
+  }
+
+  async function gradeChanged(test: string, change: (code: string) => string): Promise<string> {
+    return (await runChanged(`npx typekv grade lab1 --test ${test} --no-type-check`, change)).stdout;
+  }
+
+  const beginPutWith = (line: string) => (code: string) => code.replace(/function rawPut\(.*\n/, `$&${line}\n`);
 
   test('npm run grade prints all points of a part', async () => {
     expect(await project.output('npm run grade lab4a')).toMatch(/^20 of 20 points/m);
@@ -292,10 +298,7 @@ describe('a project with a complete solution', () => {
   });
 
   test('the stack of an error names the files of the project as the student would type them', async () => {
-    const code = project.read('labs/lab1/raw-api.ts');
-    project.write('labs/lab1/raw-api.ts', code.replace(/function rawPut\(.*\n/, "$&throw new Error('mine');\n"));
-    const { stdout } = await project.run('npx typekv grade lab1 --test put-then-get --no-type-check');
-    project.write('labs/lab1/raw-api.ts', code);
+    const stdout = await gradeChanged('put-then-get', beginPutWith("throw new Error('mine');"));
     expect(stdout).toMatch(/at rawPut \(labs\/lab1\/raw-api\.ts:\d+/);
   });
 
@@ -303,32 +306,23 @@ describe('a project with a complete solution', () => {
     ['put-then-get', 'node_modules/typekv/grader/parts/lab1/tests/requests.ts'],
     ['large-value', 'node_modules/typekv/grader/extra-tests/tests/large-value.ts.txt'],
   ])('a failure of %s names a line that the student can open', async (name, expected) => {
-    const code = project.read('labs/lab1/raw-api.ts');
-    project.write('labs/lab1/raw-api.ts', code.replace(/function rawPut\(.*\n/, "$&return { error: '' };\n"));
-    const { stdout } = await project.run(`npx typekv grade lab1 --test ${name} --no-type-check`);
-    project.write('labs/lab1/raw-api.ts', code);
+    const stdout = await gradeChanged(name, beginPutWith("return { error: '' };"));
     const [, path, line] = /^Test +(.+):(\d+)$/m.exec(stdout) ?? [];
     expect(path).toBe(expected);
     expect(project.read(path!).split('\n')[Number(line) - 1]).toMatch(/expectGet|check/);
   });
 
   test('a grade makes no guess, because the course file has switched guesses off', async () => {
-    const code = project.read('labs/lab1/raw-api.ts');
     // `guesser.acceptance.test.ts` shows that this bug gets a guess.
     const reference = readFileSync(join(REFERENCE, 'lab1', 'raw-api.ts'), 'utf8');
-    project.write('labs/lab1/raw-api.ts', reference.replace('pairs.length < request', 'pairs.length <= request'));
-    const { stdout } = await project.run('npx typekv grade lab1 --test scan-bounds --no-type-check');
-    project.write('labs/lab1/raw-api.ts', code);
+    const stdout = await gradeChanged('scan-bounds', () => reference.replace('pairs.length < r', 'pairs.length <= r'));
     expect(stdout).toMatch(/^FAILED /m);
     expect(stdout).not.toContain('A guess');
   });
 
   test('jest runs a graded test, and fails with the explanation of the grader', async () => {
-    const [path, command] = ['labs/lab1/raw-api.ts', 'npm run test:graded -- -t lab1/put-then-get:'];
-    const code = project.read(path);
-    project.write(path, `${code}\nthrow new Error('my mistake');\n`);
-    const failed = await project.run(command);
-    project.write(path, code);
+    const command = 'npm run test:graded -- -t lab1/put-then-get:';
+    const failed = await runChanged(command, (code) => `${code}\nthrow new Error('my mistake');\n`);
     expect([failed.status, failed.stderr]).toEqual([1, expect.stringMatching(/FAILED .*my mistake/s)]);
     expect((await project.run(command)).stderr).toMatch(/^Tests: +\d+ skipped, 1 passed/m);
   });

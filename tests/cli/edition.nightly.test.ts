@@ -7,16 +7,15 @@ import { join } from 'node:path';
 import { EXIT } from '#cli/exit-codes';
 import { afterDeadline, writeCourse } from '#teach/own-tests/testing/sample-course';
 
-import { STUDENT, copySolution, installEdition, installManager, removeEdition } from './testing/installed-edition';
+import { STUDENT, copySolution, installEditionForTests, installManager } from './testing/installed-edition';
 import { TYPEKV_OF_CHECKOUT, UserFolder, pageScripts } from './testing/user-folder';
 
 jest.setTimeout(900_000);
 
 const { student, project, home } = STUDENT;
 
-beforeAll(installEdition);
+installEditionForTests();
 beforeAll(copySolution);
-afterAll(removeEdition);
 
 test('npm run grade lab2b prints all its points', async () => {
   expect(await project.output('npm run grade lab2b')).toMatch(/^35 of 35 points/m);

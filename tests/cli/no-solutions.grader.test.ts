@@ -41,8 +41,6 @@ const user = new UserFolder(mkdtempSync(join(tmpdir(), 'typekv-no-solutions-')))
 const checkout = user.folder('checkout');
 const COURSE = '--course course/course.yml';
 
-jest.setTimeout(600_000);
-
 /** The marker is in the body of each exported function, as a text that no minifier removes. */
 function markFunctions(folder: string, marker: string): void {
   for (const path of treeFiles(checkout.path, folder).filter((each) => /(?<!\.test)\.ts$/.test(each))) {
@@ -87,6 +85,9 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(user.path, { recursive: true }));
 
+/** At least 100 characters. `{100,}` would overflow the stack on a long word. */
+const BASE64 = /(?<![A-Za-z0-9+/])[A-Za-z0-9+/]{100}[A-Za-z0-9+/]*/g;
+
 /** The bytes as text, and the texts of all that they hold in compressed form or in Base64. */
 function decodings(bytes: Buffer): string[] {
   const text = bytes.toString('latin1');
@@ -97,7 +98,7 @@ function decodings(bytes: Buffer): string[] {
       return [];
     }
   });
-  const encoded = text.split(/[^A-Za-z0-9+/]+/).filter((word) => word.length >= 100);
+  const encoded = text.match(BASE64) ?? [];
   return [text, ...[...inflated, ...encoded.map((word) => Buffer.from(word, 'base64'))].flatMap(decodings)];
 }
 

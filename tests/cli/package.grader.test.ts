@@ -34,9 +34,6 @@ const temporary = new UserFolder(mkdtempSync(join(tmpdir(), 'typekv-package-')))
 const program = temporary.folder('program');
 const home = join(program.path, 'node_modules', 'typekv');
 
-/** The timeout of the installation, in which npm installs all tools of the checkout and builds the package. */
-jest.setTimeout(900_000);
-
 beforeAll(async () => {
   const git = `git --git-dir=typekv.git --work-tree="${PROJECT_ROOT}" -c user.name=Test -c user.email=test@example.com`;
   await temporary.output(
@@ -46,13 +43,9 @@ beforeAll(async () => {
   await program.output(
     `npm install --prefer-offline --no-audit --allow-git=root "git+file://${temporary.path}/typekv.git"`,
   );
-  await program.output(`npx typekv cluster --detach --solution reference --base-port ${await freePorts(3)}`);
 });
 
-afterAll(async () => {
-  await program.run('npx typekv cluster stop');
-  rmSync(temporary.path, { recursive: true });
-});
+afterAll(() => rmSync(temporary.path, { recursive: true }));
 
 const NPM_THAT_UNPACKS = `#!/bin/sh
 set -e
@@ -68,29 +61,36 @@ function filesOf(folder: string): string[] {
   return names.filter((name) => !/^(?:\.cache|node_modules)\//.test(name)).sort();
 }
 
-test('the example of the pages type-checks in strict mode, and runs as an ES module and with CommonJS', async () => {
-  const { code, output } = pageScripts().find(({ file }) => file === 'scripts/transfer.ts')!;
-  // The compiler turns the first file into an ES module, and the second into a CommonJS module.
-  for (const name of ['transfer.mts', 'transfer.cts']) program.write(name, code);
-  await program.output('npx tsc --strict --target es2022 --module nodenext --types node transfer.mts transfer.cts');
-  for (const name of ['transfer.mjs', 'transfer.cjs']) expect(await program.output(`node ${name}`)).toBe(output);
-});
+describe('with a cluster', () => {
+  beforeAll(async () => {
+    await program.output(`npx typekv cluster --detach --solution reference --base-port ${await freePorts(3)}`);
+  });
+  afterAll(() => program.run('npx typekv cluster stop'));
 
-test.each(pageScripts())('ts-node runs $file of the pages in a checkout', async ({ file, code, output }) => {
-  const scripts = new UserFolder(join(PROJECT_ROOT, '.cache', 'page-scripts'));
-  scripts.write(file, code);
-  // `connect()` finds the cluster in the working directory.
-  const command = `node -C reference "${require.resolve('ts-node/dist/bin.js')}" "${join(scripts.path, file)}"`;
-  expect(await program.output(command)).toBe(output);
-});
+  test('the example of the pages type-checks in strict mode, and runs as an ES module and with CommonJS', async () => {
+    const { code, output } = pageScripts().find(({ file }) => file === 'scripts/transfer.ts')!;
+    // The compiler turns the first file into an ES module, and the second into a CommonJS module.
+    for (const name of ['transfer.mts', 'transfer.cts']) program.write(name, code);
+    await program.output('npx tsc --strict --target es2022 --module nodenext --types node transfer.mts transfer.cts');
+    for (const name of ['transfer.mjs', 'transfer.cjs']) expect(await program.output(`node ${name}`)).toBe(output);
+  });
 
-test('the command line runs in the folder of the project', async () => {
-  expect(await program.output('npx typekv kv put greeting hello')).toBe('OK\n');
-  expect(await program.output('npx typekv kv get greeting')).toBe('hello\n');
-  await program.output('npx typekv kv delete greeting');
-  const { port } = JSON.parse(program.read('.cluster/control.json')) as { port: number };
-  const script = await fetch(`http://127.0.0.1:${port}/script.js`);
-  expect([script.status, (await script.text()).length > 10_000]).toEqual([200, true]);
+  test.each(pageScripts())('ts-node runs $file of the pages in a checkout', async ({ file, code, output }) => {
+    const scripts = new UserFolder(join(PROJECT_ROOT, '.cache', 'page-scripts'));
+    scripts.write(file, code);
+    // `connect()` finds the cluster in the working directory.
+    const command = `node -C reference "${require.resolve('ts-node/dist/bin.js')}" "${join(scripts.path, file)}"`;
+    expect(await program.output(command)).toBe(output);
+  });
+
+  test('the command line runs in the folder of the project', async () => {
+    expect(await program.output('npx typekv kv put greeting hello')).toBe('OK\n');
+    expect(await program.output('npx typekv kv get greeting')).toBe('hello\n');
+    await program.output('npx typekv kv delete greeting');
+    const { port } = JSON.parse(program.read('.cluster/control.json')) as { port: number };
+    const script = await fetch(`http://127.0.0.1:${port}/script.js`);
+    expect([script.status, (await script.text()).length > 10_000]).toEqual([200, true]);
+  });
 });
 
 test('grade runs the reference, and the folder labs/ of the project', async () => {

@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 import * as fc from 'fast-check';
-import { type Browser, type Page, chromium } from 'playwright-core';
+import type { Page } from 'playwright-core';
 
 import type { ReplayFile } from '#grader/run/plan/replay-file';
 import { type Replacement, withReplacements } from '#grader/run/testing/broken-solution';
 import { PROJECT_ROOT } from '#grader/root';
-import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { describeInBrowser, openPrivateTab } from '#harness/report/testing/chromium';
 import { runTypekv } from '#tests/cli/testing/run-typekv';
 
 const GRANTS = 'const grants = isFree && isUpToDate(state.log, message.index, message.logTerm);';
@@ -25,11 +25,9 @@ const CONFLICT: Replacement = ['lab4b/prewrite.ts', 'newest.commitTimestamp <', 
 const PREVIOUS_TERM: Replacement = ['lab2a/log.ts', 'previousIndex) !== previousTerm', 'previousIndex) === undefined'];
 
 describeInBrowser('the page of typekv debug', () => {
-  jest.setTimeout(180_000);
   const folder = mkdtempSync(join(tmpdir(), 'typekv-debug-'));
   const discards: (() => void)[] = [];
   const complaints: string[] = [];
-  let browser: Browser;
   let page: Page;
 
   function solutionWith(mistake: Replacement): string {
@@ -71,10 +69,8 @@ describeInBrowser('the page of typekv debug', () => {
   const hasFocus = (): Promise<boolean> =>
     page.evaluate('document.activeElement.checkVisibility() && document.activeElement !== document.body');
 
-  beforeAll(async () => (browser = await chromium.launch(CHROMIUM)));
-
   beforeEach(async () => {
-    page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+    page = await openPrivateTab({ viewport: { width: 1280, height: 800 } });
     page.on('pageerror', (error) => complaints.push(error.message));
   });
 
@@ -83,8 +79,7 @@ describeInBrowser('the page of typekv debug', () => {
     if (complaints.length > 0) throw new Error(complaints.splice(0).join('\n'));
   });
 
-  afterAll(async () => {
-    await browser.close();
+  afterAll(() => {
     for (const discard of discards) discard();
     rmSync(folder, { recursive: true, force: true });
   });

@@ -6,18 +6,15 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { type BrowserContext, chromium, type Page } from 'playwright-core';
+import type { BrowserContext, Page } from 'playwright-core';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { describeInBrowser, launchWithProfile } from '#harness/report/testing/chromium';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { freePorts } from '#server/supervisor/free-ports';
 import { accessibilityProblems } from '#tools/site/playground/testing/page-checks';
 
 import { runTypekv } from '../cli/testing/run-typekv';
-
-/** Elections and starts of processes take long on a busy machine. */
-const SLOW = { timeout: 60_000 };
 
 /** The buttons that a section of the manual tells its reader to press, in their order. */
 function buttonsOf(file: string, heading: string): string[] {
@@ -48,7 +45,7 @@ describeInBrowser('the status page', () => {
     directory = mkdtempSync(join(tmpdir(), 'typekv-page-'));
     port = await freePorts(4);
     await start();
-    browser = await chromium.launchPersistentContext(join(directory, 'profile'), CHROMIUM);
+    browser = await launchWithProfile();
     page = await browser.newPage();
     page.on('pageerror', ({ message }) => complaints.push(message));
     page.on('request', (request) =>
@@ -65,39 +62,39 @@ describeInBrowser('the status page', () => {
   });
 
   const store = (id: number) => page.locator('.store', { hasText: `Store ${id}` });
-  const press = (name: string) => page.getByRole('button', { name }).click(SLOW);
+  const press = (name: string) => page.getByRole('button', { name }).click();
 
-  const untilState = (id: number, state: string) => store(id).getByText(state, { exact: true }).waitFor(SLOW);
-  const untilHealth = (start: string) => page.locator('#health', { hasText: new RegExp(`^${start}`) }).waitFor(SLOW);
+  const untilState = (id: number, state: string) => store(id).getByText(state, { exact: true }).waitFor();
+  const untilHealth = (start: string) => page.locator('#health', { hasText: new RegExp(`^${start}`) }).waitFor();
   const kv = async (...words: string[]) => (await runTypekv('kv', ...words, '--directory', directory)).stdout;
 
   test("lab2b's walkthrough works with its words for the buttons", async () => {
     const [startLoad, kill, restart, ...others] = buttonsOf('lab2b.md', 'Run your own cluster');
     expect(others).toEqual([]);
-    const pressOn = (id: number, label: string) => store(id).getByText(label, { exact: true }).click(SLOW);
+    const pressOn = (id: number, label: string) => store(id).getByText(label, { exact: true }).click();
     expect(await kv('put', 'seat', 'Alice')).toBe('OK\n');
     await untilHealth('Healthy');
     const id = Number(/leader store (\d+)/.exec((await page.locator('.region').getAttribute('title'))!)![1]);
     await press(startLoad!);
-    await page.locator('#rate', { hasText: /^[1-9]/ }).waitFor(SLOW);
+    await page.locator('#rate', { hasText: /^[1-9]/ }).waitFor();
 
     await pressOn(id, kill!);
     await untilState(id, 'down');
     await untilHealth(`Degraded: store ${id} is`);
-    await page.locator('#activities').getByText(`Store ${id} was killed.`).waitFor(SLOW);
-    await page.locator('#rate', { hasText: /^[1-9]/ }).waitFor(SLOW);
+    await page.locator('#activities').getByText(`Store ${id} was killed.`).waitFor();
+    await page.locator('#rate', { hasText: /^[1-9]/ }).waitFor();
     expect(await accessibilityProblems(page)).toEqual([]);
     expect(await kv('get', 'seat')).toBe('Alice\n');
 
     await pressOn(id, restart!);
     await untilHealth('Healthy');
-    await page.locator('#activities').getByText(`Store ${id} was restarted.`).waitFor(SLOW);
+    await page.locator('#activities').getByText(`Store ${id} was restarted.`).waitFor();
 
     for (const each of [1, 2]) await pressOn(each, kill!);
     await untilHealth('Unavailable');
-    await page.locator('#rate', { hasText: /^0 now/ }).waitFor(SLOW);
+    await page.locator('#rate', { hasText: /^0 now/ }).waitFor();
     await pressOn(1, restart!);
-    await page.locator('#rate', { hasText: /^[1-9]/ }).waitFor(SLOW);
+    await page.locator('#rate', { hasText: /^[1-9]/ }).waitFor();
   });
 
   test('if all stores are down, the page and the command say so, and the advice starts them', async () => {
@@ -144,17 +141,17 @@ describeInBrowser('the status page', () => {
   test('a button makes load until it is stopped, and the page fits a projector of 720 lines', async () => {
     await page.setViewportSize({ width: 1280, height: 720 });
     await press(buttonsOf('cluster.md', 'The status page')[0]!);
-    await page.getByText(/^Requests: [1-9][\d,]* answered/).waitFor(SLOW);
+    await page.getByText(/^Requests: [1-9][\d,]* answered/).waitFor();
     expect(await page.locator('.region .key').allTextContents()).toEqual(['first', 'last']);
     expect(await page.evaluate('document.documentElement.scrollHeight')).toBe(720);
     await press('Stop load');
-    await page.getByRole('button', { name: 'Start load' }).waitFor(SLOW);
+    await page.getByRole('button', { name: 'Start load' }).waitFor();
   });
 
   test('the token is not in the address bar, and only this user can read the files that have it', async () => {
     expect(page.url()).toBe(new URL('/', address).href);
     await page.reload();
-    await page.locator('.region').waitFor(SLOW);
+    await page.locator('.region').waitFor();
     for (const file of ['output.txt', 'control.json']) expect(statSync(join(directory, file)).mode & 0o777).toBe(0o600);
     expect(complaints).toEqual([]);
   });
@@ -180,7 +177,7 @@ describeInBrowser('the status page', () => {
 
   test('a cluster with a paused store can be stopped', async () => {
     await press('Pause store 3');
-    await store(3).getByText('does not answer').waitFor(SLOW);
+    await store(3).getByText('does not answer').waitFor();
     expect(await cluster('stop')).toContain('Stopped.');
   });
 

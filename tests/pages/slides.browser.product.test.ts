@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { type Browser, type Page, chromium } from 'playwright-core';
+import type { Page } from 'playwright-core';
 
 import { readFigure } from '#cli/docs/recorded-figures';
-import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { describeInBrowser, openPrivateTab } from '#harness/report/testing/chromium';
 import { LECTURES_FOLDER, lectureNames, writeLectures } from '#teach/slides/write-lectures';
 import { watchConsole } from '#tools/site/playground/testing/page-checks';
 
@@ -55,29 +55,23 @@ function expectedViews(markdown: string): string[] {
 
 describeInBrowser('the slides', () => {
   let out: string;
-  let browser: Browser;
   let page: Page;
   let complaints: string[];
 
-  beforeAll(async () => {
+  beforeAll(() => {
     out = mkdtempSync(join(tmpdir(), 'typekv-slides-'));
     writeFileSync(join(out, 'own.md'), OWN);
     writeFileSync(join(out, 'tall.svg'), '<svg xmlns="http://www.w3.org/2000/svg" width="2000" height="3000"/>');
     writeLectures(out);
-    browser = await chromium.launch(CHROMIUM);
   });
 
-  afterAll(async () => {
-    await browser.close();
-    rmSync(out, { recursive: true });
-  });
+  afterAll(() => rmSync(out, { recursive: true }));
 
   beforeEach(async () => {
-    const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, offline: true });
-    page = await context.newPage();
+    page = await openPrivateTab({ viewport: { width: 1280, height: 720 }, offline: true });
     complaints = [];
     watchConsole(page, complaints);
-    context.on('request', (request) => {
+    page.context().on('request', (request) => {
       if (!request.url().startsWith('file://')) complaints.push(`requested ${request.url()}`);
     });
   });

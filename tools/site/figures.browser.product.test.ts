@@ -7,11 +7,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { type Browser, type BrowserContextOptions, type Locator, type Page, chromium } from 'playwright-core';
+import type { BrowserContextOptions, Locator, Page } from 'playwright-core';
 
 import { pageTemplate } from '#cli/docs/page-template';
 import { writeSite } from '#cli/docs/write-site';
-import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { describeInBrowser, openPrivateTab } from '#harness/report/testing/chromium';
 import { SCENE_FILES } from '#tools/figures/run-scene';
 
 import { figureAssets, figureHtml } from './figures';
@@ -82,11 +82,10 @@ const FIND_MOVING_BUTTONS = `[...document.querySelectorAll('.story-figure')].fla
 describeInBrowser('the figures', () => {
   const complaints: string[] = [];
   let home: string;
-  let browser: Browser;
 
   async function open(path: string, options: BrowserContextOptions = {}): Promise<Page> {
-    const page = await browser.newPage({ viewport: { width: 390, height: 664 }, reducedMotion: 'reduce', ...options });
-    page.setDefaultTimeout(120_000);
+    const viewport = { width: 390, height: 664 };
+    const page = await openPrivateTab({ viewport, reducedMotion: 'reduce', ...options });
     watchConsole(page, complaints);
     await page.clock.install();
     await page.goto(pathToFileURL(join(home, path)).href);
@@ -104,12 +103,8 @@ describeInBrowser('the figures', () => {
     const some = ['conflict', 'leader-dies', 'figure-8', 'absent-store'];
     const pages = [pageWith('all.html', [...SCENE_FILES.keys()]), pageWith('some.html', some)];
     writeSite(home, new Map([...pages, ...siteAssets(), ...(await figureAssets())]));
-    browser = await chromium.launch(CHROMIUM);
   });
-  afterAll(async () => {
-    await browser.close();
-    rmSync(home, { recursive: true, force: true });
-  });
+  afterAll(() => rmSync(home, { recursive: true, force: true }));
   afterEach(() => expect(complaints.splice(0)).toEqual([]));
 
   test('on a phone, no box moves and no text overflows in any step', async () => {

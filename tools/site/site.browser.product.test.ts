@@ -7,12 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { type Browser, type Page, chromium } from 'playwright-core';
+import type { Page } from 'playwright-core';
 
-import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { describeInBrowser, openPrivateTab } from '#harness/report/testing/chromium';
 
-import { buildSite } from './build-site';
 import { accessibilityProblems, overflowOf, watchConsole } from './playground/testing/page-checks';
+import { writeOurSite } from './testing/our-site';
 
 const PHONE = { width: 390, height: 664 };
 const LAPTOP = { width: 1280, height: 720 };
@@ -20,23 +20,17 @@ const LAPTOP = { width: 1280, height: 720 };
 describeInBrowser('the site', () => {
   const complaints: string[] = [];
   let output: string;
-  let browser: Browser;
   let page: Page;
   const open = (path: string): Promise<unknown> => page.goto(`${pathToFileURL(output).href}/${path}`);
 
   beforeAll(async () => {
     output = mkdtempSync(join(tmpdir(), 'typekv-site-'));
-    await buildSite({ output });
-    browser = await chromium.launch(CHROMIUM);
+    await writeOurSite(output);
     // Otherwise the first page's figure plays by itself, and axe can measure the contrast of a text that is fading in.
-    page = await browser.newPage({ viewport: PHONE, reducedMotion: 'reduce' });
-    page.setDefaultTimeout(120_000);
+    page = await openPrivateTab({ viewport: PHONE, reducedMotion: 'reduce' });
     watchConsole(page, complaints);
   });
-  afterAll(async () => {
-    await browser.close();
-    rmSync(output, { recursive: true, force: true });
-  });
+  afterAll(() => rmSync(output, { recursive: true, force: true }));
 
   test.each(['index.html', 'course.html', 'lab1.html'])(
     '%s fits a phone, axe finds nothing serious, and the console is clean',

@@ -2,9 +2,9 @@
  * Goal: whatever the content, a sheet prints on two pages and a key on one, and nothing is cut off.
  * Method: print the largest exam to PDF in a headless Chromium, and count the pages.
  */
-import { type Browser, type Page, chromium } from 'playwright-core';
+import type { Page } from 'playwright-core';
 
-import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { describeInBrowser, openPrivateTab } from '#harness/report/testing/chromium';
 import { largestStory } from '#harness/report/testing/sample-story';
 
 import { renderKey } from './key';
@@ -19,15 +19,12 @@ const sheets = contents.map((content) => renderSheet(addressee, content));
 const keys = contents.map((content) => renderKey(addressee, content, ['a', 'b', 'c']));
 
 describeInBrowser('on paper', () => {
-  let browser: Browser;
   let page: Page;
 
   beforeAll(async () => {
-    browser = await chromium.launch(CHROMIUM);
     // The pages must fit even if they were opened on a narrow screen.
-    page = await browser.newPage({ viewport: { width: 390, height: 800 } });
+    page = await openPrivateTab({ viewport: { width: 390, height: 800 } });
   });
-  afterAll(() => browser.close());
 
   async function countPages(format: string): Promise<number | undefined> {
     return (await page.pdf({ format })).toString('latin1').match(/\/Type \/Page\b/g)?.length;

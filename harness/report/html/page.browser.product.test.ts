@@ -9,13 +9,13 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 import { buildSync } from 'esbuild';
-import { type BrowserContext, chromium, type Locator, type Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 
 import type { FailureReport } from '#harness/report/report-data';
 import { hostileReport } from '#harness/report/testing/hostile-report';
 import { largeSampleReport, sampleReport } from '#harness/report/testing/sample-report';
 import { FACT, GUESS, largestStory } from '#harness/report/testing/sample-story';
-import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { describeInBrowser, openPrivateTab } from '#harness/report/testing/chromium';
 import { tinyReport } from '#harness/report/testing/tiny-report';
 
 import { BUNDLE_OPTIONS, renderReport } from './page';
@@ -39,30 +39,22 @@ const BROKEN_WORDS = `{
 
 describeInBrowser('the report page', () => {
   let folder: string;
-  let browser: BrowserContext;
   let bundle: string;
   /** Collects the page's console output, errors and network requests. It must stay empty. */
   let complaints: string[];
 
-  beforeAll(async () => {
+  beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'typekv-report-'));
     bundle = buildSync({ ...BUNDLE_OPTIONS, entryPoints: [...BUNDLE_OPTIONS.entryPoints] }).outputFiles[0]!.text;
-    browser = await chromium.launchPersistentContext(join(folder, 'profile'), {
-      ...CHROMIUM,
-      viewport: { width: 1440, height: 900 },
-    });
   });
 
-  afterAll(async () => {
-    await browser.close();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   async function openStory(report: FailureReport): Promise<Page> {
     const path = join(folder, 'report.html');
     writeFileSync(path, renderReport(report, bundle));
     complaints = [];
-    const page = await browser.newPage();
+    const page = await openPrivateTab({ viewport: { width: 1440, height: 900 } });
     page.on('console', (message) => complaints.push(message.text()));
     page.on('pageerror', (error) => complaints.push(error.message));
     page.on('request', (request) => complaints.push(...(request.url().startsWith('file:') ? [] : [request.url()])));

@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { type BrowserContext, type Page, chromium } from 'playwright-core';
+import type { Page } from 'playwright-core';
 
 import { htmlBundle } from '#grader/output/html-bundle';
-import { CHROMIUM, describeInBrowser } from '#harness/report/testing/chromium';
+import { describeInBrowser, openPrivateTab } from '#harness/report/testing/chromium';
 import { largeClass } from '#teach/class/testing/large-class';
 
 import { CLASS_PAGE_SCRIPT } from './client-script';
@@ -20,25 +20,19 @@ describeInBrowser('the page of a class', () => {
   const folder = mkdtempSync(join(tmpdir(), 'typekv-class-page-'));
   /** Collects console output, errors and requests. The list must stay empty. */
   const complaints: string[] = [];
-  let browser: BrowserContext;
   let page: Page;
 
   beforeAll(async () => {
     const file = join(folder, 'index.html');
     writeFileSync(file, overviewPage({ results: largeClass(150, ['lab1', 'lab2aa']) }, htmlBundle(CLASS_PAGE_SCRIPT)));
-    browser = await chromium.launchPersistentContext(join(folder, 'profile'), {
-      ...CHROMIUM,
-      viewport: { width: 1280, height: 800 },
-    });
-    page = await browser.newPage();
+    page = await openPrivateTab({ viewport: { width: 1280, height: 800 } });
     page.on('console', (message) => complaints.push(message.text()));
     page.on('pageerror', (error) => complaints.push(error.message));
     page.on('request', (request) => complaints.push(...(request.url().startsWith('file:') ? [] : [request.url()])));
     await page.goto(pathToFileURL(file).href);
   });
 
-  afterAll(async () => {
-    await browser.close();
+  afterAll(() => {
     rmSync(folder, { recursive: true, force: true });
     expect(complaints).toEqual([]);
   });

@@ -25,13 +25,20 @@ export const STUDENT = { student, project, home: join(project.path, 'node_module
 
 const NEWEST_NPM = 'npm@12';
 
-/** Packs the edition with the sample course and without guesses, and makes the project, both with the newest npm. */
-export async function installEdition(): Promise<void> {
-  const withNewestNpm = new UserFolder(student.path, [await installManager(NEWEST_NPM)]);
-  const course = sampleCourse();
-  writeCourse(join(student.path, 'course'), { ...course, 'course.yml': `guesses: false\n${course['course.yml']!}` });
-  await withNewestNpm.output(`${TYPEKV_OF_CHECKOUT} pack --course course/course.yml --out typekv.tgz`);
-  await withNewestNpm.output('npx --yes --prefer-offline ./typekv.tgz init my-kv');
+/**
+ * Declares the hooks that pack the edition with the sample course and without guesses, make the project, and remove
+ * both. They use the newest npm.
+ */
+export function installEditionForTests(): void {
+  let withNewestNpm: UserFolder;
+  beforeAll(async () => {
+    withNewestNpm = new UserFolder(student.path, [await installManager(NEWEST_NPM)]);
+    const course = sampleCourse();
+    writeCourse(join(student.path, 'course'), { ...course, 'course.yml': `guesses: false\n${course['course.yml']!}` });
+    await withNewestNpm.output(`${TYPEKV_OF_CHECKOUT} pack --course course/course.yml --out typekv.tgz`);
+  });
+  beforeAll(() => withNewestNpm.output('npx --yes --prefer-offline ./typekv.tgz init my-kv'));
+  afterAll(removeEdition);
 }
 
 /**
@@ -60,7 +67,7 @@ export function copySolution(): void {
 }
 
 /** Removes the student's folder, and the copy of the package that npx has kept in its cache. */
-export async function removeEdition(): Promise<void> {
+async function removeEdition(): Promise<void> {
   const installations = join((await student.output('npm config get cache')).trim(), '_npx');
   for (const name of existsSync(installations) ? readdirSync(installations) : []) {
     const file = join(installations, name, 'package.json');

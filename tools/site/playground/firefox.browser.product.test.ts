@@ -10,7 +10,7 @@ import { type Browser, type Page, launch } from 'puppeteer-core';
 
 import { needing } from '#harness/testing/missing-programs';
 
-import { SOLUTION, playgroundFiles, writePlayground } from './testing/playground-site';
+import { SOLUTION, writePlayground } from './testing/playground-site';
 
 const executablePath = process.env['FIREFOX'] ?? '/usr/bin/firefox-esr';
 const program = `${executablePath} (Debian: firefox-esr; or set FIREFOX to another path)`;
@@ -46,10 +46,11 @@ needing(program, existsSync(executablePath)).describe('the playground in Firefox
   }
 
   beforeAll(async () => {
-    home = await writePlayground(await playgroundFiles({ hasReference: false }));
-    browser = await launch({ browser: 'firefox', executablePath, extraPrefsFirefox: PREFERENCES, timeout: 120_000 });
+    home = await writePlayground();
+    const noTimeouts = { timeout: 0, protocolTimeout: 0 };
+    browser = await launch({ browser: 'firefox', executablePath, extraPrefsFirefox: PREFERENCES, ...noTimeouts });
     page = await browser.newPage();
-    page.setDefaultTimeout(120_000);
+    page.setDefaultTimeout(0);
   });
   afterAll(async () => {
     await browser.close();

@@ -13,7 +13,7 @@ import { describeInBrowser } from '#harness/report/testing/chromium';
 
 import { accessibilityProblems, overflowOf } from './testing/page-checks';
 import { readPickedFolder, saveInFolder } from './testing/picked-folder';
-import { GRADED_TEST, PlaygroundSite, SOLUTION, paste, playgroundFiles, untilShown } from './testing/playground-site';
+import { GRADED_TEST, PlaygroundSite, SOLUTION, paste, untilShown } from './testing/playground-site';
 
 const MISTAKE = "throw new Error('a <b>mistake</b>');";
 
@@ -35,7 +35,7 @@ describeInBrowser('the playground', () => {
   let page: Page;
 
   beforeAll(async () => {
-    site = await PlaygroundSite.start(await playgroundFiles({ hasReference: true }));
+    site = await PlaygroundSite.start({ hasReference: true });
     page = await site.openTab();
   });
   afterAll(() => site.close());

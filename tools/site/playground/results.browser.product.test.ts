@@ -10,7 +10,7 @@ import type { Locator, Page } from 'playwright-core';
 import { PROJECT_ROOT } from '#grader/root';
 import { describeInBrowser } from '#harness/report/testing/chromium';
 
-import { GRADED_TEST, PlaygroundSite, SOLUTION, paste, playgroundFiles } from './testing/playground-site';
+import { GRADED_TEST, PlaygroundSite, SOLUTION, paste } from './testing/playground-site';
 
 const OUTDATED = 'These results are about older code';
 
@@ -26,7 +26,7 @@ describeInBrowser('the results in the playground', () => {
   const results = (): Locator => page.getByRole('region', { name: 'Results' });
   const points = (): Locator => page.getByText(/^\d+ of \d+ points/);
 
-  beforeAll(async () => (site = await PlaygroundSite.start(await playgroundFiles({ hasReference: false }))));
+  beforeAll(async () => (site = await PlaygroundSite.start()));
   afterEach(() => site.reset());
   afterAll(() => site.close());
 
@@ -115,7 +115,7 @@ describeInBrowser('the results in the playground', () => {
     const other = await site.openTab({ path: 'playground.html#lab1/task-1', without: ['grader.js'] });
     page = await site.openTab({ path: 'playground.html#lab1/task-1' });
     const untilStep = (text: string): Promise<void> =>
-      other.getByRole('group', { name: 'Tasks' }).getByText(text, { exact: true }).waitFor({ timeout: 20_000 });
+      other.getByRole('group', { name: 'Tasks' }).getByText(text, { exact: true }).waitFor();
     for (const [code, step] of [
       [SOLUTION['standalone-storage.ts']!, '1 ✓'],
       ['// other code', '1'],

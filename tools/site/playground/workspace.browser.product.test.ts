@@ -9,7 +9,7 @@ import type { Locator, Page } from 'playwright-core';
 
 import { describeInBrowser } from '#harness/report/testing/chromium';
 
-import { PlaygroundSite, SOLUTION, codeIn, paste, playgroundFiles, untilShown } from './testing/playground-site';
+import { PlaygroundSite, SOLUTION, codeIn, paste, untilShown } from './testing/playground-site';
 
 describeInBrowser('the workspace of the playground', () => {
   let site: PlaygroundSite;
@@ -25,7 +25,7 @@ describeInBrowser('the workspace of the playground', () => {
     (await shown.boundingBox())!;
   const scrollTop = (tab: Page): Promise<number> => tab.evaluate(`document.querySelector('.task-text').scrollTop`);
 
-  beforeAll(async () => (site = await PlaygroundSite.start(await playgroundFiles({ hasReference: false }))));
+  beforeAll(async () => (site = await PlaygroundSite.start()));
   afterEach(() => site.reset());
   afterAll(() => site.close());
 
@@ -89,7 +89,7 @@ describeInBrowser('the workspace of the playground', () => {
     await lesson.waitFor();
     await tab.getByText('Files', { exact: true }).click();
     await lesson.click();
-    await tab.getByRole('button', { name: 'Download as zip' }).waitFor({ state: 'hidden', timeout: 30_000 });
+    await tab.getByRole('button', { name: 'Download as zip' }).waitFor({ state: 'hidden' });
   });
 
   test('a pane is resized with the mouse and with keys, and is closed and opened', async () => {

@@ -13,15 +13,7 @@ import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { describeInBrowser } from '#harness/report/testing/chromium';
 
-import {
-  PlaygroundSite,
-  SOLUTION,
-  type TabOptions,
-  codeIn,
-  paste,
-  playgroundFiles,
-  untilShown,
-} from './testing/playground-site';
+import { PlaygroundSite, SOLUTION, type TabOptions, codeIn, paste, untilShown } from './testing/playground-site';
 import { readPickedFolder, saveInFolder, writePickedFolder } from './testing/picked-folder';
 
 const API = 'labs/lab1/raw-api.ts';
@@ -83,7 +75,7 @@ describeInBrowser('written code in the playground', () => {
   const openTab = (options: TabOptions = {}): Promise<Page> => site.openTab({ without: ['grader.js'], ...options });
   const showRequests = (tab: Page): Promise<void> => tab.getByRole('tab', { name: 'raw-api.ts' }).click();
 
-  beforeAll(async () => (site = await PlaygroundSite.start(await playgroundFiles({ hasReference: false }))));
+  beforeAll(async () => (site = await PlaygroundSite.start()));
   afterEach(() => site.reset());
   afterAll(() => site.close());
 

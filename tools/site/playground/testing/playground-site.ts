@@ -3,13 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-import { type BrowserContext, type Page, chromium } from 'playwright-core';
+import type { BrowserContext, Page } from 'playwright-core';
 
 import { withPlaygroundData } from '#cli/docs/playground-data';
 import { writeSite } from '#cli/docs/write-site';
 import { PROJECT_ROOT } from '#grader/root';
-import { CHROMIUM } from '#harness/report/testing/chromium';
+import { launchWithProfile } from '#harness/report/testing/chromium';
 import { PART_FOLDERS } from '#kit/parts';
+import { cachedBuild } from '#tools/package/cached-build';
 import { playgroundAssets } from '#tools/site/playground/playground-assets';
 import { playgroundPage } from '#tools/site/playground/playground-page';
 import { filesInLabs, tasksScript } from '#tools/site/playground/task-list';
@@ -32,9 +33,6 @@ export const GRADED_TEST = 'A get returns the value of the last put';
 /** Requests to this address are intercepted and served from the site's folder, without a connection. */
 const ADDRESS = 'http://localhost/';
 
-/** The timeout of each step. It is very generous, so that a busy machine does not fail a test. */
-const WAIT_MS_MAX = 120_000;
-
 export interface TabOptions {
   /** The page's address in the site. Default: that of the playground. */
   readonly path?: string;
@@ -52,22 +50,17 @@ export interface TabOptions {
   readonly prepare?: string;
 }
 
-/** The files of the playground besides its page. */
-export async function playgroundFiles(options: { hasReference: boolean }): Promise<ReadonlyMap<string, string>> {
-  return withPlaygroundData(
-    await playgroundAssets(),
-    new Set(options.hasReference ? PART_FOLDERS : []),
-    filesInLabs(),
-    'full',
-  );
-}
-
-/** Writes a site that has only the playground, and returns its temporary folder. */
-export async function writePlayground(assets: ReadonlyMap<string, string>): Promise<string> {
-  const home = mkdtempSync(join(tmpdir(), 'typekv-playground-'));
-  const tasks = tasksScript(await readOurPages(), filesInLabs());
-  writeSite(home, new Map([['playground.html', playgroundPage([])], tasks, ...siteAssets(), ...assets]));
-  return home;
+/** Writes a site that has only the playground, and returns its temporary folder. All tests share its build. */
+export async function writePlayground({ hasReference = false } = {}): Promise<string> {
+  const output = mkdtempSync(join(tmpdir(), 'typekv-playground-'));
+  const name = hasReference ? 'playground-with-reference' : 'playground';
+  await cachedBuild({ name, root: PROJECT_ROOT, output }, async () => {
+    const reference = new Set(hasReference ? PART_FOLDERS : []);
+    const assets = await withPlaygroundData(await playgroundAssets(), reference, filesInLabs(), 'full');
+    const tasks = tasksScript(await readOurPages(), filesInLabs());
+    writeSite(output, new Map([['playground.html', playgroundPage([])], tasks, ...siteAssets(), ...assets]));
+  });
+  return output;
 }
 
 /** A site that has only the playground, and a Chromium that opens it. */
@@ -80,14 +73,10 @@ export class PlaygroundSite {
     private readonly browser: BrowserContext,
   ) {}
 
-  static async start(assets: ReadonlyMap<string, string>): Promise<PlaygroundSite> {
-    const home = await writePlayground(assets);
+  static async start(options?: { hasReference: boolean }): Promise<PlaygroundSite> {
+    const home = await writePlayground(options);
     // Use a small viewport, because the browser renders it faster.
-    const browser = await chromium.launchPersistentContext(join(home, 'profile'), {
-      ...CHROMIUM,
-      viewport: { width: 900, height: 400 },
-    });
-    browser.setDefaultTimeout(WAIT_MS_MAX);
+    const browser = await launchWithProfile({ viewport: { width: 900, height: 400 } });
     // Report few cores, because each worker of the grader takes time to start.
     await browser.addInitScript("Object.defineProperty(Navigator.prototype, 'hardwareConcurrency', { value: 1 })");
     await browser.route(`${ADDRESS}**`, (route) => {
