@@ -1,4 +1,5 @@
 /** Runs the steps of `class` with a queue that runs no code, and then the command `term`. */
+import fs from 'node:fs';
 import { join } from 'node:path';
 
 import { Command } from 'commander';
@@ -51,6 +52,14 @@ export class SampleTerm extends SampleFolder {
   jobs = 0;
   /** What the last run of `class` has printed. */
   lastClass = { output: '', exitCode: 0 };
+
+  /** `class` syncs many files per student, which is slow. `class-folder.test.ts` checks these syncs. */
+  private readonly sync = jest.spyOn(fs, 'fsyncSync').mockReturnValue();
+
+  override remove(): void {
+    this.sync.mockRestore();
+    super.remove();
+  }
 
   /** Writes a download from Gradescope, and grades it. */
   gradeUploads(assignment: string, uploads: readonly Upload[]): Promise<ClassResults> {
