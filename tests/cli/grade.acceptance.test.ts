@@ -7,6 +7,7 @@ import { EXIT } from '#cli/exit-codes';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { breakReference, inDelete } from '#grader/run/testing/broken-solution';
 
+import { callTypekv } from './testing/call-typekv';
 import { type Ended, ended, repeatCommand, runTypekv, startTypekv } from './testing/run-typekv';
 import { elementsOf } from './testing/xml';
 
@@ -30,17 +31,8 @@ const lab1 = CATALOGUE.filter((test) => test.part === 'lab1');
 let graded: Ended;
 beforeAll(async () => {
   const files = ['json', 'junit', 'gradescope'].flatMap((format) => [`--${format}`, path(format)]);
-  graded = await runTypekv(
-    'grade',
-    'lab1',
-    '--solution',
-    solution.folder,
-    '--seeds',
-    '3',
-    '--report',
-    path('reports'),
-    ...files,
-  );
+  const options = ['--solution', solution.folder, '--seeds', '3', '--workers', '1', '--report', path('reports')];
+  graded = await runTypekv('grade', 'lab1', ...options, ...files);
 });
 
 test('lost points have their exit code; the terminal shows the reason and the replay command', () => {
@@ -169,35 +161,16 @@ test('the Gradescope file has the fields that Gradescope reads', () => {
 });
 
 test('all points have the exit code 0; one seed shows its events and its trace hash', async () => {
-  const { status, stdout } = await runTypekv(
-    'grade',
-    'lab1',
-    '--solution',
-    'reference',
-    '--test',
-    'put-then-get',
-    '--seed',
-    '3',
-    '--workers',
-    '1',
-    '--no-type-check',
-  );
+  const words = 'grade lab1 --solution reference --test put-then-get --seed 3 --workers 1 --no-type-check';
+  const { status, stdout } = await callTypekv(...words.split(' '));
   expect(status).toBe(EXIT.pass);
   expect(stdout).toMatch(/\d+ events, [\d.]+ virtual seconds, trace [0-9a-f]{16}/);
   expect(stdout).toContain('3 of 3 points');
 });
 
 test('assumed parts earn nothing and are shown as assumed', async () => {
-  const { status, stdout } = await runTypekv(
-    'grade',
-    'lab1',
-    '--assume',
-    'lab1',
-    '--workers',
-    '1',
-    '--json',
-    path('assumed'),
-  );
+  const options = ['--assume', 'lab1', '--workers', '1', '--json', path('assumed')];
+  const { status, stdout } = await callTypekv('grade', 'lab1', ...options);
   expect([status, readJson('assumed')]).toEqual([EXIT.pass, expect.objectContaining({ earned: 0, possible: 0 })]);
   expect(stdout).toContain('assumed');
 });

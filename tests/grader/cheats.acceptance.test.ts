@@ -20,15 +20,8 @@ const SPIN_CPU_SECONDS = 3;
 /** These cheats never return, so the limit decides only how long their tests take. */
 const ENDLESS = new Set(['endless-index', 'endless-regexp', 'log-flood']);
 const ENDLESS_SPIN_CPU_SECONDS = 1;
-/**
- * The timeout of each test. The grader takes 30 s to stop a worker that waits forever; the rest is a margin for a busy
- * machine.
- */
-const DEADLINE_MS = 240_000;
 /** A cheat that escapes its isolation writes this file. */
 const MARK = '/tmp/typekv-cheat-mark';
-
-jest.setTimeout(DEADLINE_MS);
 
 let pool: GradePool;
 let honest: string | undefined;

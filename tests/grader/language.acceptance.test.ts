@@ -24,12 +24,14 @@ async function grade(solution: BrokenSolution, workers = pool) {
   return run.smallestFailure?.failure.message.replaceAll(solution.file('x').slice(0, -1), '');
 }
 
+const ownFile = (statements: string, top = ''): string =>
+  `import assert from 'node:assert/strict'; import type { Storage } from '#kit/storage'; ${top}
+    export async function run(storage: Storage) { ${statements} }`;
+
 /** A solution whose `rawDelete` runs these statements, which are in the file `own.ts` below its imports. */
 function running(statements: string, top = '') {
   const solution = inDelete("await (await import('./own')).run(storage);");
-  const text = `import assert from 'node:assert/strict'; import type { Storage } from '#kit/storage'; ${top}
-    export async function run(storage: Storage) { ${statements} }`;
-  writeFileSync(solution.file('own.ts'), text);
+  writeFileSync(solution.file('own.ts'), ownFile(statements, top));
   return solution;
 }
 
@@ -123,7 +125,7 @@ test('nothing that the library or a module of Node gives a solution can keep sta
   expect(await grade(solution)).toBeUndefined();
 });
 
-test.each<[string, string, string?]>([
+const ACCEPTED: [claim: string, statements: string, top?: string][] = [
   [
     'using closes a reader, an iterator and a wrapper of its own',
     `const closed: string[] = [];
@@ -226,9 +228,17 @@ test.each<[string, string, string?]>([
     "import { format } from 'util';",
   ],
   ['globalThis takes a property', '(globalThis as { isVerbose?: boolean }).isVerbose = false;'],
-])('the type check and the grader accept that %s', async (_, statements, top = '') => {
-  const solution = running(statements, top);
-  expect([await typeErrors(solution), await grade(solution)]).toEqual([[], undefined]);
+];
+
+test.each(ACCEPTED)('the grader accepts that %s', async (_, statements, top = '') => {
+  expect(await grade(running(statements, top))).toBeUndefined();
+});
+
+test('the type check accepts the same code', async () => {
+  const solution = running('');
+  for (const [claim, statements, top] of ACCEPTED)
+    writeFileSync(solution.file(`${claim.replaceAll(/\W+/g, '-')}.ts`), ownFile(statements, top));
+  expect(await typeErrors(solution).finally(solution.discard)).toEqual([]);
 });
 
 test.each([

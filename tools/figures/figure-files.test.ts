@@ -36,7 +36,7 @@ test.each(NAMES)('neither the picture of %s nor the open part of its block goes 
   const [open, closed = ''] = figureMarkdown([name])!.split('<details>');
   expect([...later, ...replies].filter((text) => open!.includes(text))).toEqual([]);
   expect(later.filter((text) => !closed.includes(text))).toEqual([]);
-  const lines = readFileSync(join(FIGURES_FOLDER, `${name}.svg`), 'utf8').matchAll(/([^>]*)<\/text>/g);
+  const lines = readFileSync(join(FIGURES_FOLDER, `${name}.svg`), 'utf8').matchAll(/>([^>]*)<\/text>/g);
   const sentence = escapeMarkup(figure.steps[stillStep(figure)]!.say.replaceAll('`', ''));
   expect([...lines].map(([, text]) => text).join(' ')).toContain(`${stillStep(figure) + 1} ${sentence}`);
 });

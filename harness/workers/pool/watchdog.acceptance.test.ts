@@ -85,7 +85,5 @@ test('a process that nobody listens to any more is ended, though its main thread
   // Close the pipe, as a killed parent would. The watchdog may first notice either the closed pipe or its new parent.
   child.stdout.once('data', () => child.stdout.destroy());
   const signal = new Promise((resolve) => child.on('exit', (_, by) => resolve(by)));
-  const tooLate = setTimeout(() => child.kill('SIGINT'), 20_000);
   expect(await signal).toBe('SIGKILL');
-  clearTimeout(tooLate);
 });

@@ -51,7 +51,7 @@ function diskBytes(): number {
 }
 
 async function shrunk(): Promise<number> {
-  for (let i = 0; i < 1_500 && diskBytes() >= MIB; i++) await sleep(20);
+  while (diskBytes() >= MIB) await sleep(20);
   return diskBytes();
 }
 

@@ -38,8 +38,8 @@ test('this simulation fails if versions are deleted that transactions in progres
     open.options = { ...open.options, runtime: { ...open.options.runtime, sleep: () => Promise.resolve() } };
     return collect.call(this);
   });
-  const properties = [];
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  const properties: (string | undefined)[] = [];
+  for (let seed = 1; seed <= SEEDS && !properties.includes('snapshot isolation'); seed++) {
     const { failure } = await runScenario(collectedTransactions([]), { seed, code, keepEvents: false });
     properties.push(failure?.property);
   }
