@@ -22,6 +22,8 @@ export class ObservedEngine {
   readonly writes: EngineWrite[] = [];
   /** The stand-ins of the open snapshots, each with the call that has opened it. */
   readonly snapshots = new Map<EngineSnapshot, Effect>();
+  /** The stand-ins of all snapshots, the oldest first. */
+  readonly allSnapshots: EngineSnapshot[] = [];
 
   private readonly unsynced: EngineWrite[] = [];
 
@@ -42,6 +44,7 @@ export class ObservedEngine {
         effect.replaceResult((snapshot) => {
           const standIn: EngineSnapshot = call.standIn(snapshot, { close: () => this.snapshots.delete(standIn) });
           this.snapshots.set(standIn, effect);
+          this.allSnapshots.push(standIn);
           return standIn;
         }),
     });

@@ -174,11 +174,11 @@ export const STANDALONE_STORAGE: Contracts<typeof Storage> = {
     reader(call) {
       const state = stateOf(call);
       const { engine, data, readers, snapshots } = state;
-      const [earlier, phase] = [new Set(engine.snapshots.keys()), state.describe()];
+      const [earlier, phase] = [engine.allSnapshots.length, state.describe()];
       call.given(() => phase);
       checkRefusals(call, state, state.refusals());
       call.replaceResult((reader) => {
-        const opened = [...engine.snapshots.keys()].filter((snapshot) => !earlier.has(snapshot));
+        const opened = engine.allSnapshots.slice(earlier).filter((snapshot) => engine.snapshots.has(snapshot));
         for (const snapshot of opened) snapshots.add(snapshot);
         const checked = new CheckedReader(call, {
           data,
