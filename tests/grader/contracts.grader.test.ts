@@ -18,8 +18,6 @@ import { readHarmless } from '#tools/mutation-testing/generated/harmless';
 import { alarmsOf, foldersIn } from './contract-alarms';
 import { isScripted, variedSolutions, withVariations } from './variations';
 
-jest.setTimeout(900_000);
-
 test('each function that students must write has a contract', () => {
   const files = [...new Set(PARTS_WITH_CONTRACTS.map(({ folder }) => folder))].flatMap((folder) =>
     readdirSync(join(PROJECT_ROOT, 'labs', folder)).map((name) => `${folder}/${name}`),

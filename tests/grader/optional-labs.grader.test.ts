@@ -4,12 +4,9 @@ import { PARTS } from '#kit/parts';
 
 import { describeReference } from './reference-checks';
 
-// The grade needs up to ten minutes of processor time, and shares the machine with other tests.
-jest.setTimeout(1_800_000);
-
 const OPTIONAL_PARTS = PARTS.filter(({ optional }) => optional === true);
 
-const pool = makePool(2);
+const pool = makePool(1);
 afterAll(() => pool.close());
 
 describeReference(OPTIONAL_PARTS, pool, {

@@ -2,15 +2,14 @@
  * Runs the production profile with correct solutions other than the reference. A failure shows that given code relies
  * on something that no lesson demands.
  */
-import { dirname } from 'node:path';
-
 import { EDITION } from '#grader/catalogue/course';
-import { type GradePool, makePool } from '#grader/run/make-pool';
+import type { GradePool } from '#grader/run/make-pool';
 import { type PlannedTest, select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
 
-import { variedSolutions, withVariations } from './variations';
+import { variedFiles, variedSolutions } from './variations';
+import { WarmGrader } from './warm-grader';
 
 const SEEDS_PER_SOLUTION = 2;
 
@@ -29,15 +28,12 @@ export async function productionFailure(
 /** Defines a test for each of `variedSolutions`. Each gets other seeds, from `seedBase` on. */
 export function describeVariedProduction(seedBase: number): void {
   describe('production/everything', () => {
-    let pool: GradePool;
-    beforeAll(() => void (pool = makePool(1)));
-    afterAll(() => pool.close());
-
+    const grader = new WarmGrader();
     for (const [i, variations] of variedSolutions().entries()) {
       const seeds = { firstSeed: seedBase + i * SEEDS_PER_SOLUTION, seeds: SEEDS_PER_SOLUTION };
       test(`passes from seed ${seeds.firstSeed} on with ${variations.map(({ id }) => id).join(', ')}`, async () => {
-        const failure = withVariations(variations, ({ lab1 }) => productionFailure(pool, dirname(lab1!), seeds));
-        expect(await failure).toBeUndefined();
+        const { pool, folder } = grader.load(variedFiles(variations));
+        expect(await productionFailure(pool, folder, seeds)).toBeUndefined();
       });
     }
   });

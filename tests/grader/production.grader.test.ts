@@ -2,37 +2,42 @@
  * Goal: the production suite passes with the reference and with each variation of labs 1 to 4, and works with a
  * solution that has only these labs.
  */
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
-import { type Ended, runTypekv } from '../cli/testing/run-typekv';
+import { runTypekv } from '../cli/testing/run-typekv';
 import { COVERAGE_POINTS } from '#cluster/coverage';
+import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
-import type { GradeResults } from '#grader/run/results';
+import { requiredCoverage } from '#grader/run/coverage';
+import { makePool } from '#grader/run/make-pool';
+import { select } from '#grader/run/plan/plan';
+import { findSolution, foldersFor } from '#grader/run/plan/solution';
+import { runTests } from '#grader/run/run-tests';
 import { PARTS } from '#kit/parts';
 
 import { describeVariedProduction } from './production-oracle';
 
-// The default seeds need over two minutes of processor time, and share the machine with other tests.
-jest.setTimeout(900_000);
-
 const home = mkdtempSync(join(tmpdir(), 'typekv-production-'));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
 
-function grade(...words: string[]): Promise<Ended> {
-  return runTypekv('grade', 'production', '--workers', '1', '--no-type-check', '--report', home, ...words);
-}
+describe('the reference', () => {
+  const { parts, tests } = select({ parts: ['production'] }, EDITION, EDITION.suites);
+  const folders = foldersFor(findSolution('reference', EDITION), parts, new Set());
+  const pool = makePool(1);
+  afterAll(() => pool.close());
 
-test('the reference passes the default seeds, which cover every coverage point', async () => {
-  const file = join(home, 'results.json');
-  const { status, stdout } = await grade('--solution', 'reference', '--json', file);
-  expect(stdout).toContain('production: pass');
-  expect(status).toBe(EXIT.pass);
-  const results = JSON.parse(readFileSync(file, 'utf8')) as GradeResults;
-  const covered = results.parts[0]!.tests.flatMap(({ coverage }) => coverage!.covered);
-  expect(covered).toEqual(expect.arrayContaining([...COVERAGE_POINTS]));
+  test('has tests that require every coverage point', () => {
+    const required = tests.flatMap(({ test }) => requiredCoverage(test, folders));
+    expect(required).toEqual(expect.arrayContaining([...COVERAGE_POINTS]));
+  });
+
+  test.each(tests)('passes the default seeds of $test.id, which cover its points', async (plan) => {
+    const [run] = await runTests(pool, folders, [plan], { course: EDITION });
+    expect([run!.smallestFailure, run!.uncovered()]).toEqual([undefined, []]);
+  });
 });
 
 test('a solution with labs 1 to 4 and the stubs of the optional parts passes a seed', async () => {
@@ -41,7 +46,8 @@ test('a solution with labs 1 to 4 and the stubs of the optional parts passes a s
     const source = join(PROJECT_ROOT, optional === true ? 'labs' : 'reference', folder);
     cpSync(source, join(solution, folder), { recursive: true });
   }
-  const { status, stdout } = await grade('--solution', solution, '--seed', '1');
+  const options = ['--seed', '1', '--workers', '1', '--no-type-check', '--report', home];
+  const { status, stdout } = await runTypekv('grade', 'production', '--solution', solution, ...options);
   expect(stdout).toContain('production: pass');
   expect(status).toBe(EXIT.pass);
 });

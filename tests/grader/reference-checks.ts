@@ -41,23 +41,24 @@ export function describeReference(
   states: Readonly<Record<string, readonly number[]>>,
 ): void {
   const names = parts.map(({ name }) => name);
-  const { tests } = select({ parts: names }, EDITION);
   const ids = CATALOGUE.filter(({ part }) => names.includes(part)).map(({ id }) => id);
 
-  let whole: readonly TestRun[] = [];
-  describe('the reference', () => {
-    beforeAll(async () => {
-      whole = await gradeReference(tests, pool);
-    });
+  const grades = new Map<string, Promise<readonly TestRun[]>>();
+  const gradeOnce = (part: string): Promise<readonly TestRun[]> => {
+    if (!grades.has(part)) grades.set(part, gradeReference(select({ parts: [part] }, EDITION).tests, pool));
+    return grades.get(part)!;
+  };
+  const gradeAll = async (): Promise<readonly TestRun[]> => (await Promise.all(names.map(gradeOnce))).flat();
 
-    test('passes every graded test', () => {
-      const failed = whole.filter((run) => run.verdict() !== 'pass');
-      expect(failed.map((run) => [run.test.id, run.smallestFailure])).toEqual([]);
-      expect(whole.map((run) => run.test.id).sort()).toEqual(ids.toSorted());
+  describe('the reference', () => {
+    test.each(names)('passes every graded test of %s', async (name) => {
+      const found = (await gradeOnce(name)).map((run) => [run.test.id, run.smallestFailure ?? 'pass']);
+      const expected = CATALOGUE.filter(({ part }) => part === name).map(({ id }) => [id, 'pass']);
+      expect(Object.fromEntries(found)).toEqual(Object.fromEntries(expected));
     });
 
     test('has the recorded figures (npx typekv figures PART records them)', async () => {
-      const measured = [...whole, ...(await gradeReference(planWorkloads(names, EDITION), pool))];
+      const measured = [...(await gradeAll()), ...(await gradeReference(planWorkloads(names, EDITION), pool))];
       const otherParts = EDITION.parts.map(({ name }) => name).filter((name) => !names.includes(name));
       const others = new Set([
         ...CATALOGUE.map(({ id }) => id).filter((id) => !ids.includes(id)),
@@ -69,27 +70,26 @@ export function describeReference(
       );
     });
 
-    test.each(Object.entries(states))('has the same states in %s as before', (id, counts) => {
-      const { covered } = whole.find((run) => run.test.id === id)!;
+    test.each(Object.entries(states))('has the same states in %s as before', async (id, counts) => {
+      const { covered } = (await gradeOnce(id.split('/')[0]!)).find((run) => run.test.id === id)!;
       expect([...covered].filter((point) => point.startsWith('all ')).sort()).toEqual(counts.map(allStates).sort());
     });
 
     // Use the last seed, because in a full grade it runs after all other seeds, so leftover state would affect it most.
     test('gives the same trace for a seed alone in a new worker as among the others', async () => {
-      const lastSeeds = tests
-        .filter(({ test }) => isSimulation(test))
-        .map((plan) => ({ ...plan, firstSeed: plan.seeds, seeds: 1 }));
+      const simulations = (await gradeAll()).filter((run) => isSimulation(run.test));
+      const lastSeeds = simulations.map(({ test }) => ({ test, firstSeed: lastSeedOf(test), seeds: 1 }));
       const fresh = makePool(1);
       const alone = await gradeReference(lastSeeds, fresh).finally(() => fresh.close());
       const hashesOf = (runs: readonly TestRun[]): unknown =>
         runs.map((run) => [run.test.id, run.runOf(lastSeedOf(run.test))?.traceHash]);
-      expect(hashesOf(alone)).toEqual(hashesOf(whole.filter((run) => isSimulation(run.test))));
+      expect(hashesOf(alone)).toEqual(hashesOf(simulations));
       expect(alone.length).toBeGreaterThan(15);
     });
 
-    test('gives each test a trace of its own', () => {
+    test('gives each test a trace of its own', async () => {
       // Skip the tests without events, such as those that write directly to a disk: they all have the same empty trace.
-      const hashes = whole
+      const hashes = (await gradeAll())
         .map((run) => run.summary())
         .filter(({ events }) => events > 0)
         .map(({ traceHash }) => traceHash);

@@ -13,8 +13,6 @@ import { PARTS } from '#kit/parts';
 
 import { withVariations } from './variations';
 
-jest.setTimeout(300_000);
-
 async function failingTests(partName: string, folders: PartFolders): Promise<string[]> {
   const part = PARTS.find(({ name }) => name === partName)!;
   const code = newLoader(foldersUpTo(partName, folders, EDITION), EDITION);

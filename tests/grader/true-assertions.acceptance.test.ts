@@ -3,14 +3,13 @@
  * invariants of its inputs. The simulations and the production suite check the assertions themselves: see
  * `production-oracle.ts`.
  */
-import { makePool } from '#grader/run/make-pool';
+import { QUICK_ASSERTIONS, TRUE_ASSERTIONS, isScripted } from './variations';
+import { WarmGrader } from './warm-grader';
 
-import { TRUE_ASSERTIONS, failuresOf, isScripted } from './variations';
+const grader = new WarmGrader();
 
-const pool = makePool(1);
-afterAll(() => pool.close());
-
-// Seed 1 has the default settings, and the next two draw others. variations.grader.test.ts runs all seeds and labs.
-test.each(['lab2', 'lab3', 'lab4'])('true assertions hold in the scripted tests of %s', async (lab) => {
-  expect(await failuresOf(pool, TRUE_ASSERTIONS, { parts: [lab], isGraded: isScripted, seedsMax: 3 })).toEqual([]);
+// Seed 1 has the default settings, and the next two draw others. variations.grader.test.ts has the other seeds.
+test.each(QUICK_ASSERTIONS.labs)('true assertions hold in the scripted tests of %s', async (lab) => {
+  const grade = { parts: [lab], isGraded: isScripted, seedsMax: QUICK_ASSERTIONS.seeds };
+  expect(await grader.failuresOf(TRUE_ASSERTIONS, grade)).toEqual([]);
 });

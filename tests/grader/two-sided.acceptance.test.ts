@@ -1,11 +1,9 @@
 /**
  * Goal: every graded test fails on the stubs and passes on the reference, and a grade is a function of the code and the
- * seeds. Method: grade generated stubs and the reference; then grade one seed of each test again, alone in a new
+ * seeds. Method: grade the stubs and the reference; then grade one seed of each simulation again, alone in a new
  * worker. `optional-labs.grader.test.ts` grades the reference of the optional labs.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { EDITION } from '#grader/catalogue/course';
@@ -16,32 +14,13 @@ import { select } from '#grader/run/plan/plan';
 import { runTests } from '#grader/run/run-tests';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { COURSE_PARTS, PARTS, PART_FOLDERS, countedAs } from '#kit/parts';
-import { generateStubs } from '#tools/stubs/generate-stubs';
 
 import { productionFailure } from './production-oracle';
 import { describeReference } from './reference-checks';
 
-// A grade of the four labs needs several minutes of processor time, and shares the machine with other tests.
-jest.setTimeout(1_800_000);
-
-let stubs: string;
 // A second worker would only repeat the warm-up, because other test files keep the other cores busy.
 const pool = makePool(1);
-
-beforeAll(async () => {
-  stubs = mkdtempSync(join(tmpdir(), 'typekv-stubs-'));
-  const { files } = await generateStubs({ root: PROJECT_ROOT, check: true });
-  for (const [name, text] of files) {
-    const path = join(stubs, name);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text);
-  }
-});
-
-afterAll(() => {
-  pool.close();
-  rmSync(stubs, { recursive: true });
-});
+afterAll(() => pool.close());
 
 test.each(PART_FOLDERS)(
   'every graded test of %s fails on the stubs, and names the stub that it called',
@@ -50,7 +29,7 @@ test.each(PART_FOLDERS)(
       0,
       PARTS.findIndex((part) => part.folder === folder),
     ).map(({ name }) => name);
-    const folders = foldersFor(findSolution(join(stubs, 'labs'), EDITION), EDITION.parts, new Set(assumed));
+    const folders = foldersFor(findSolution(join(PROJECT_ROOT, 'labs'), EDITION), EDITION.parts, new Set(assumed));
     const runs = await runTests(pool, folders, select({ parts: [folder] }, EDITION).tests, {
       course: EDITION,
       confirm: false,

@@ -5,7 +5,6 @@
  */
 import type { RaftNode } from '#cluster/raft-node';
 import { PROJECT_ROOT } from '#grader/root';
-import { type GradePool, makePool } from '#grader/run/make-pool';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { EMPTY_BYTES, bytesOf } from '#kit/bytes';
 import { LABS, PART_FOLDERS } from '#kit/parts';
@@ -15,63 +14,61 @@ import { ConfChangeTransition, ConfChangeType, type Message, MessageType } from 
 
 import {
   DESIGNS,
+  QUICK_ASSERTIONS,
   TRUE_ASSERTIONS,
   VARIATIONS,
   combinations,
-  failuresOf,
   isScripted,
   variationsNamed,
   withVariations,
 } from './variations';
+import { WarmGrader } from './warm-grader';
 
-jest.setTimeout(900_000);
-
-let pool: GradePool;
-beforeAll(() => void (pool = makePool(2)));
-afterAll(() => pool.close());
+const grader = new WarmGrader();
 
 test('a solution with a variation of each part passes the tests that use all its parts together', async () => {
   const isGraded = (id: string): boolean => id.endsWith('/everything');
-  expect(await failuresOf(pool, combinations()[0]!, { parts: LABS, isGraded, seedsMax: 2 })).toEqual([]);
+  expect(await grader.failuresOf(combinations()[0]!, { parts: LABS, isGraded, seedsMax: 2 })).toEqual([]);
 });
 
 for (const design of DESIGNS) {
   test(`the design ${design.id} passes the first seed of each test of its part`, async () => {
-    expect(await failuresOf(pool, [design], { parts: [design.folder], seedsMax: 1 })).toEqual([]);
+    expect(await grader.failuresOf([design], { parts: [design.folder], seedsMax: 1 })).toEqual([]);
   });
 }
 
 test('a solution with the smallest readies allowed passes the scripted tests of Raft at all sizes', async () => {
   const grade = { parts: ['lab2ac', 'lab2c', 'lab3a', 'lab5a', 'lab5b', 'lab5c'], isGraded: isScripted };
-  expect(await failuresOf(pool, variationsNamed('lab2a/smallest-readies'), grade)).toEqual([]);
+  expect(await grader.failuresOf(variationsNamed('lab2a/smallest-readies'), grade)).toEqual([]);
 });
 
-test('a solution that asserts the invariants of its inputs passes all seeds of the scripted tests', async () => {
-  const grade = { parts: ['lab2', 'lab3', 'lab4', 'lab5', 'lab6'], isGraded: isScripted };
-  expect(await failuresOf(pool, TRUE_ASSERTIONS, grade)).toEqual([]);
+test.each([...QUICK_ASSERTIONS.labs, 'lab5', 'lab6'])('true assertions hold in the other seeds of %s', async (lab) => {
+  const seedsSkipped = QUICK_ASSERTIONS.labs.includes(lab) ? QUICK_ASSERTIONS.seeds : 0;
+  const grade = { parts: [lab], isGraded: isScripted, seedsSkipped };
+  expect(await grader.failuresOf(TRUE_ASSERTIONS, grade)).toEqual([]);
 });
 
 describe('a solution with caches and true assertions in the variables of its modules', () => {
   const variations = variationsNamed(...PART_FOLDERS.map((folder) => `${folder}/module-state`));
 
-  test('passes every scripted test', async () => {
-    expect(await failuresOf(pool, variations, { parts: LABS, isGraded: isScripted, seedsMax: 1 })).toEqual([]);
+  test.each(LABS)('passes every scripted test of %s', async (lab) => {
+    expect(await grader.failuresOf(variations, { parts: [lab], isGraded: isScripted, seedsMax: 1 })).toEqual([]);
   });
 
   test('sees a new epoch of a region after each move', async () => {
     const grade = { parts: ['lab3c'], isGraded: (id: string) => id === 'lab3c/no-back-and-forth' };
-    expect(await failuresOf(pool, variations, grade)).toEqual([]);
+    expect(await grader.failuresOf(variations, grade)).toEqual([]);
   });
 
   test('passes an exploration of Raft, and that of transactions', async () => {
     const isGraded = (id: string): boolean => ['lab5a/explored-pre-votes', 'lab4c/explored'].includes(id);
-    expect(await failuresOf(pool, variations, { parts: LABS, isGraded })).toEqual([]);
+    expect(await grader.failuresOf(variations, { parts: LABS, isGraded })).toEqual([]);
   });
 });
 
 test('a store that commits a change of peers and applies it in one event keeps its points in lab3b', async () => {
   const grade = { parts: ['lab3b'], isGraded: (id: string) => id === 'lab3b/moving-peers' };
-  expect(await failuresOf(pool, variationsNamed('lab2b/commit-index-with-effects'), grade)).toEqual([]);
+  expect(await grader.failuresOf(variationsNamed('lab2b/commit-index-with-effects'), grade)).toEqual([]);
 });
 
 test.each([
@@ -79,27 +76,27 @@ test.each([
   ['makes its own removal durable before it answers', 'lab3b/moving-peers', 9],
 ])('a store with one write per round keeps its points if it %s', async (_, id, seed) => {
   const grade = { parts: [id.split('/')[0]!], seed, isGraded: (other: string) => other === id };
-  expect(await failuresOf(pool, variationsNamed('lab2b/one-write-a-round'), grade)).toEqual([]);
+  expect(await grader.failuresOf(variationsNamed('lab2b/one-write-a-round'), grade)).toEqual([]);
 });
 
 test('a follower may acknowledge the entry that removes it after it has written its tombstone', async () => {
   const grade = { parts: ['lab3b'], seed: 1_000_004, isGraded: (id: string) => id === 'lab3b/moving-peers' };
-  expect(await failuresOf(pool, variationsNamed('lab2a/eager-commit', 'lab2b/one-write-a-round'), grade)).toEqual([]);
+  expect(await grader.failuresOf(variationsNamed('lab2a/eager-commit', 'lab2b/one-write-a-round'), grade)).toEqual([]);
 });
 
 test('a prewrite that changes its request keeps its points in the exploration of transactions', async () => {
   const grade = { parts: ['lab4c'], isGraded: (id: string) => id === 'lab4c/explored' };
-  expect(await failuresOf(pool, variationsNamed('lab4b/prewrite-consumes-mutations'), grade)).toEqual([]);
+  expect(await grader.failuresOf(variationsNamed('lab4b/prewrite-consumes-mutations'), grade)).toEqual([]);
 });
 
 test('a Raft that applies only stable entries keeps its points in a scripted compaction of the log', async () => {
   const grade = { parts: ['lab2c'], isGraded: (id: string) => id === 'lab2c/snapshot-when-log-is-gone' };
-  expect(await failuresOf(pool, variationsNamed('lab2a/stable-entries-only'), grade)).toEqual([]);
+  expect(await grader.failuresOf(variationsNamed('lab2a/stable-entries-only'), grade)).toEqual([]);
 });
 
 test('a leader announcing each new commit index at once causes no message storm in a joint configuration', async () => {
   const grade = { parts: ['lab5c'], isGraded: (id: string) => id === 'lab5c/leaving-leader' };
-  expect(await failuresOf(pool, variationsNamed('lab2a/eager-commit'), grade)).toEqual([]);
+  expect(await grader.failuresOf(variationsNamed('lab2a/eager-commit'), grade)).toEqual([]);
 });
 
 describe.each(VARIATIONS.filter(({ folder }) => folder === 'lab5b'))('with joint consensus and $id', (variation) => {

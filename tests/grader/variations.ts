@@ -15,10 +15,7 @@ import { referenceFiles } from '#grader/mutants/inject-mutant';
 import { variationsFolder } from '#grader/mutants/mutants';
 import { readMutantsFolder } from '#grader/mutants/mutants-file';
 import { PROJECT_ROOT } from '#grader/root';
-import type { GradePool } from '#grader/run/make-pool';
-import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
-import { runTests } from '#grader/run/run-tests';
 import type { PartFolders } from '#grader/worker/task';
 import { COURSE_PARTS, PART_FOLDERS } from '#kit/parts';
 import { writeFiles } from '#server/system/files';
@@ -50,6 +47,9 @@ export function variationsNamed(...ids: readonly string[]): Variation[] {
 
 /** Together, these assert the invariants of the inputs of labs 2 to 4. */
 export const TRUE_ASSERTIONS: readonly Variation[] = VARIATIONS.filter(({ id }) => id.endsWith('/true-assertions'));
+
+/** The default job grades these labs with `TRUE_ASSERTIONS` and this many seeds. The grader job runs the rest. */
+export const QUICK_ASSERTIONS = { labs: ['lab2', 'lab3', 'lab4'], seeds: 3 };
 
 export const DESIGNS: readonly Variation[] = VARIATIONS.filter(({ edits }) => edits === undefined);
 
@@ -106,35 +106,7 @@ export async function withVariations<Result>(
   }
 }
 
-export interface VariationGrade {
-  /** Names of parts or labs. */
-  readonly parts: readonly string[];
-  /** Selects tests by their ids. Default: all. */
-  readonly isGraded?: (id: string) => boolean;
-  /** The maximum number of seeds per test. Default: those of a grade. */
-  readonly seedsMax?: number;
-  /** If set, each test runs with only this seed and the default settings, so that new settings do not change it. */
-  readonly seed?: number;
-}
-
 export function isScripted(id: string): boolean {
   const graded = testById(id, EDITION);
   return graded.kind !== 'real' && graded.method === 'scripted';
-}
-
-/** The tests that a solution with these variations fails, each with its failure. */
-export function failuresOf(
-  pool: GradePool,
-  variations: readonly Variation[],
-  grade: VariationGrade,
-): Promise<readonly unknown[]> {
-  const { parts, seed, isGraded = () => true, seedsMax = Infinity } = grade;
-  const planned = select({ parts, seed }, EDITION).tests.filter(({ test }) => isGraded(test.id));
-  if (planned.length === 0) throw new Error(`no test of ${parts.join(', ')} is selected`);
-  const pinned = seed === undefined ? {} : { variation: { settings: {} } };
-  const plans = planned.map((plan) => ({ ...plan, ...pinned, seeds: Math.min(plan.seeds, seedsMax) }));
-  return withVariations(variations, async (folders) => {
-    const runs = await runTests(pool, folders, plans, { course: EDITION });
-    return runs.filter((run) => run.verdict() !== 'pass').map((run) => [run.test.id, run.smallestFailure]);
-  });
 }

@@ -2,9 +2,9 @@
 import { EDITION } from '#grader/catalogue/course';
 import { printCostsOfPart } from '#grader/output/print-costs';
 
-import { type Change, changedSolutions } from './changed-solutions';
+import { type Change, measurer } from './changed-solutions';
 
-const { measure } = changedSolutions();
+const measure = measurer();
 
 async function printGains(part: string, change: Change = ['lab1/raw-api']): Promise<string[]> {
   const { gains } = await measure(part, change);

@@ -4,9 +4,9 @@
  * `kept-objects.grader.test.ts` has an example for every part.
  */
 import type { Measured } from './advice-of';
-import { changedSolutions } from './changed-solutions';
+import { measurer } from './changed-solutions';
 
-const { measure } = changedSolutions();
+const measure = measurer();
 
 function measureKeeping(declarations: string): Promise<Measured> {
   const head = 'export function handleRegionHeartbeat(cluster: ClusterInfo, info: RegionInfo): boolean {';

@@ -2,9 +2,9 @@
  * Goal: each part gives advice about code that keeps what it has finished with, and none about a bounded cache of the
  * same things. Method: add one call to a function of the reference, which remembers its arguments.
  */
-import { type Change, changedSolutions } from './changed-solutions';
+import { type Change, measurer } from './changed-solutions';
 
-const { measure } = changedSolutions();
+const measure = measurer();
 
 /** The part, a file, a text in it before which a statement may stand, and what that statement remembers. */
 const PLACES: readonly (readonly [part: string, file: string, text: string, kept: string])[] = [

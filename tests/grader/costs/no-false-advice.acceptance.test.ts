@@ -10,17 +10,14 @@ import { EDITION } from '#grader/catalogue/course';
 import type { CostUnit } from '#grader/costs/units';
 import { temporarySecondSolution } from '#grader/mutants/testing/second-solution';
 import { PROJECT_ROOT } from '#grader/root';
-import { type GradePool, makePool } from '#grader/run/make-pool';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
-import type { PartFolders } from '#grader/worker/task';
 import { PROGRAMS } from '#tools/release/releases';
 
-import { VARIATIONS, withVariations } from '../variations';
-import { countsKeptObjects, measureOnly, measuredParts } from './advice-of';
+import { VARIATIONS, variedFiles } from '../variations';
+import { WarmGrader } from '../warm-grader';
+import { type Measured, countsKeptObjects, measureOnly, measuredParts } from './advice-of';
 
-let pool: GradePool;
-beforeAll(() => (pool = makePool(1)));
-afterAll(() => pool.close());
+const grader = new WarmGrader();
 
 type TrueAdvice = readonly [part: string, name: string, unit: CostUnit];
 
@@ -62,13 +59,7 @@ const TRUE_ADVICE: Readonly<Record<string, TrueAdvice>> = {
   'lab6b/batches-stay-small': ['lab6b', 'backfillIndex', 'transactions'],
 };
 
-async function expectOnlyTrueAdvice(
-  solution: string,
-  folders: PartFolders,
-  parts: readonly string[],
-  isWanted?: (id: string) => boolean,
-): Promise<void> {
-  const { advice, failures } = await measureOnly(pool, folders, parts, isWanted);
+function expectOnlyTrueAdvice(solution: string, { advice, failures }: Measured): void {
   expect(failures).toEqual([]);
   const found = Object.entries(advice).map(([part, costs]) => [part, costs.function, costs.unit]);
   const expected = solution in TRUE_ADVICE ? [TRUE_ADVICE[solution]] : [];
@@ -81,11 +72,11 @@ const SOLUTIONS = [
   ['released reference', PROGRAMS.restoreForTests('solution')],
 ];
 
-test.each(SOLUTIONS)('the %s gets no false advice', (name, folder) => {
+test.each(SOLUTIONS)('the %s gets no false advice', async (name, folder) => {
   const names = measuredParts(readdirSync(folder));
   const parts = EDITION.parts.filter((part) => names.includes(part.name));
   const folders = foldersFor(findSolution(folder, EDITION), parts, new Set());
-  return expectOnlyTrueAdvice(name, folders, names);
+  expectOnlyTrueAdvice(name, await measureOnly(grader.nextPool(), folders, names));
 });
 
 /** The later folders whose workloads run the code of a folder. */
@@ -98,10 +89,11 @@ const USERS: Readonly<Record<string, readonly string[]>> = {
 
 const MEASURED = VARIATIONS.filter(({ folder }) => measuredParts([folder]).length > 0);
 
-test.each(MEASURED)('the variation $id gets no false advice', (variation) => {
+test.each(MEASURED)('the variation $id gets no false advice', async (variation) => {
   // An expensive function also makes its callers expensive.
   const users = variation.id in TRUE_ADVICE ? [] : (USERS[variation.folder] ?? []);
   const parts = measuredParts([variation.folder, ...users]);
   const isQuick = (id: string): boolean => !countsKeptObjects(id);
-  return withVariations([variation], (folders) => expectOnlyTrueAdvice(variation.id, folders, parts, isQuick));
+  const { pool, folders } = grader.load(variedFiles([variation]));
+  expectOnlyTrueAdvice(variation.id, await measureOnly(pool, folders, parts, isQuick));
 });

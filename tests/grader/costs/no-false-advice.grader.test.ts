@@ -2,14 +2,11 @@
  * Goal: no variation gets false advice about kept objects, or in an optional lab that runs its code. Method: that of
  * `no-false-advice.acceptance.test.ts`, with the workloads that it leaves out.
  */
-import { type GradePool, makePool } from '#grader/run/make-pool';
-
-import { VARIATIONS, withVariations } from '../variations';
+import { VARIATIONS, variedFiles } from '../variations';
+import { WarmGrader } from '../warm-grader';
 import { countsKeptObjects, measureOnly, measuredParts } from './advice-of';
 
-let pool: GradePool;
-beforeAll(() => (pool = makePool(1)));
-afterAll(() => pool.close());
+const grader = new WarmGrader();
 
 /** These never remove an item: a range for each version of a region, or a record of each commit. */
 const HOLDERS: Readonly<Record<string, string>> = {
@@ -36,9 +33,8 @@ test.each(MEASURED)('the variation $id gets no false advice', async (variation) 
   const parts = measuredParts([folder, ...(USERS[folder] ?? [])]);
   const isWanted = (workload: string): boolean =>
     countsKeptObjects(workload) || (/^lab[56]/.test(workload) && !workload.startsWith(folder));
-  const { advice, failures } = await withVariations([variation], (folders) =>
-    measureOnly(pool, folders, parts, isWanted),
-  );
+  const { pool, folders } = grader.load(variedFiles([variation]));
+  const { advice, failures } = await measureOnly(pool, folders, parts, isWanted);
   expect(failures).toEqual([]);
   const found = Object.entries(advice).map(([part, { unit, holder }]) => [part, unit, holder]);
   expect(found).toEqual(id in HOLDERS ? [[folder, 'objects kept', HOLDERS[id]]] : []);

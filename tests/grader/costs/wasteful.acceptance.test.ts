@@ -4,20 +4,20 @@
  */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import type { CostUnit } from '#grader/costs/units';
 import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
-import { foldersFor } from '#grader/run/plan/solution';
 import type { GradeResults } from '#grader/run/results';
 import { runTests } from '#grader/run/run-tests';
 
-import { type Change, changedSolutions } from './changed-solutions';
+import { WarmGrader } from '../warm-grader';
+import { type Change, changedFiles, measurer } from './changed-solutions';
 
-const solutions = changedSolutions();
-const { measure, writeSolution } = solutions;
+const grader = new WarmGrader();
+const measure = measurer(grader);
 
 const SCAN_ALL: Change = [
   'lab1/raw-api',
@@ -238,24 +238,27 @@ test('a workload that throws gives no advice, and the others still give theirs',
 });
 
 test('a get that walks from the first key passes the test with thousands of keys', async () => {
-  const folders = foldersFor({ name: 'wasteful', folder: writeSolution(GET_WALKS) }, EDITION.parts, new Set());
+  const { pool, folders } = grader.load(changedFiles(GET_WALKS));
   const plans = select({ parts: ['lab1'] }, EDITION).tests.filter(({ test }) => test.id === 'lab1/batch-in-order');
-  const runs = await runTests(solutions.pool, folders, plans, { course: EDITION });
+  const runs = await runTests(pool, folders, plans, { course: EDITION });
   expect(runs.map((run) => run.verdict())).toEqual(['pass']);
 });
 
 describe('a grade of a wasteful solution', () => {
+  let home: string;
+
   function grade(...options: string[]): { status: number | null; printed: string; results: GradeResults } {
-    const solution = writeSolution(['lab4b/commit', ...ONE_LATCH]);
+    const solution = grader.load(changedFiles(['lab4b/commit', ...ONE_LATCH])).folder;
+    home = dirname(solution);
     const files = ['--json', 'results.json', '--gradescope', 'gradescope.json'];
     const words = ['grade', 'lab4b', '--solution', solution, '--no-type-check', '--workers', '1', '--seeds', '1'];
     const run = spawnSync(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...words, ...files, ...options], {
-      cwd: solutions.home,
+      cwd: home,
     });
     return { status: run.status, printed: run.stdout.toString(), results: readJson('results.json') as GradeResults };
   }
 
-  const readJson = (name: string): unknown => JSON.parse(readFileSync(join(solutions.home, name), 'utf8'));
+  const readJson = (name: string): unknown => JSON.parse(readFileSync(join(home, name), 'utf8'));
   const TITLE = 'lab4b passes, but kvCommit makes requests wait for each other.';
 
   test('keeps all points, and has the advice on the screen and in the files', () => {
