@@ -21,7 +21,7 @@ export async function productionFailure(
 ): Promise<unknown> {
   const { parts, tests } = select({ parts: ['production'], test: 'everything' }, EDITION, EDITION.suites);
   const folders = foldersFor({ name: folder, folder }, parts, new Set());
-  const [run] = await runTests(pool, folders, [{ ...tests[0]!, ...seeds }], { course: EDITION });
+  const [run] = await runTests(pool, folders, [{ ...tests[0]!, ...seeds }], { course: EDITION, confirm: false });
   return run!.verdict() === 'pass' ? undefined : [run!.verdict(), run!.smallestFailure];
 }
 

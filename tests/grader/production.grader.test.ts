@@ -35,7 +35,7 @@ describe('the reference', () => {
   });
 
   test.each(tests)('passes the default seeds of $test.id, which cover its points', async (plan) => {
-    const [run] = await runTests(pool, folders, [plan], { course: EDITION });
+    const [run] = await runTests(pool, folders, [plan], { course: EDITION, confirm: false });
     expect([run!.smallestFailure, run!.uncovered()]).toEqual([undefined, []]);
   });
 });

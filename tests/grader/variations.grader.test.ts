@@ -42,11 +42,14 @@ test('a solution with the smallest readies allowed passes the scripted tests of 
   expect(await grader.failuresOf(variationsNamed('lab2a/smallest-readies'), grade)).toEqual([]);
 });
 
-test.each([...QUICK_ASSERTIONS.labs, 'lab5', 'lab6'])('true assertions hold in the other seeds of %s', async (lab) => {
-  const seedsSkipped = QUICK_ASSERTIONS.labs.includes(lab) ? QUICK_ASSERTIONS.seeds : 0;
-  const grade = { parts: [lab], isGraded: isScripted, seedsSkipped };
-  expect(await grader.failuresOf(TRUE_ASSERTIONS, grade)).toEqual([]);
-});
+test.each([...QUICK_ASSERTIONS.labs, 'lab5', 'lab6'])(
+  'true assertions hold in the remaining runs of %s',
+  async (lab) => {
+    const seedsSkipped = QUICK_ASSERTIONS.labs.includes(lab) ? QUICK_ASSERTIONS.seeds : 0;
+    const grade = { parts: [lab], isGraded: isScripted, seedsSkipped };
+    expect(await grader.failuresOf(TRUE_ASSERTIONS, grade)).toEqual([]);
+  },
+);
 
 describe('a solution with caches and true assertions in the variables of its modules', () => {
   const variations = variationsNamed(...PART_FOLDERS.map((folder) => `${folder}/module-state`));

@@ -71,7 +71,7 @@ export class WarmGrader {
     const plans = planGrade(grade);
     if (plans.length === 0) throw new Error(`no test of ${grade.parts.join(', ')} is selected`);
     const { pool, folders } = this.load(variedFiles(variations));
-    const runs = await runTests(pool, folders, plans, { course: EDITION });
+    const runs = await runTests(pool, folders, plans, { course: EDITION, confirm: false });
     return runs.filter((run) => run.verdict() !== 'pass').map((run) => [run.test.id, run.smallestFailure]);
   }
 }
