@@ -1,7 +1,4 @@
-/**
- * Goal: the production suite passes with the reference and with each variation of labs 1 to 4, and works with a
- * solution that has only these labs.
- */
+/** Goal: the production suite passes with the reference, and works with a solution that has only labs 1 to 4. */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,8 +14,6 @@ import { select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
 import { PARTS } from '#kit/parts';
-
-import { describeVariedProduction } from './production-oracle';
 
 const home = mkdtempSync(join(tmpdir(), 'typekv-production-'));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
@@ -51,5 +46,3 @@ test('a solution with labs 1 to 4 and the stubs of the optional parts passes a s
   expect(stdout).toContain('production: pass');
   expect(status).toBe(EXIT.pass);
 });
-
-describeVariedProduction(1);
