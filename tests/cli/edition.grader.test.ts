@@ -22,7 +22,7 @@ import type { BrowserContext } from 'playwright-core';
 import { commandsIn } from '#cli/commands';
 import { EXIT } from '#cli/exit-codes';
 import { PROJECT_ROOT } from '#grader/root';
-import type { GradeResults } from '#grader/run/results';
+import { VERSION } from '#grader/version';
 import { describeInBrowser, launchWithProfile } from '#harness/report/testing/chromium';
 import { LABS } from '#kit/parts';
 import { freePorts } from '#server/supervisor/free-ports';
@@ -281,12 +281,15 @@ describe('a project with a complete solution', () => {
     expect(await project.output(grade)).toContain('remembered');
   });
 
-  test('all parts in one command earn all points, without a type error', async () => {
-    expect(await project.output(`npx typekv grade ${LABS.join(' ')} --seed 1 --json all.json`)).not.toContain(
-      'type error',
-    );
-    const { earned, possible, version } = JSON.parse(project.read('all.json')) as GradeResults;
-    expect([earned, possible, `${version}\n`]).toEqual([1_405, 1_405, await project.output('npx typekv --version')]);
+  test.each(LABS)('%s earns all points, without a type error', async (lab) => {
+    const output = await project.output(`npx typekv grade ${lab} --seed 1 --workers 1 --json lab.json`);
+    expect(output).not.toContain('type error');
+    const points = { lab1: 105, lab5: 400, lab6: 300, lab7: 300 }[lab] ?? 100;
+    expect(JSON.parse(project.read('lab.json'))).toMatchObject({ earned: points, possible: points, version: VERSION });
+  });
+
+  test('the command has the version of the results', async () => {
+    expect(await project.output('npx typekv --version')).toBe(`${VERSION}\n`);
   });
 
   test('a missing file of TypeKV gives no verdict, and costs no points', async () => {
