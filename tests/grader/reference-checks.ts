@@ -13,12 +13,6 @@ import { allStates } from '#grader/parts/scenarios/all-states';
 import type { Part } from '#kit/parts';
 
 /**
- * The last seed with which a test is graded. A test that has a single seed or runs on real sockets behaves the same
- * with every seed, and simply reports the seed that was requested.
- */
-const lastSeedOf = (test: GradedTest): number => (test.kind === 'simulated' ? test.seeds : 1);
-
-/**
  * Whether a test is a random simulation. Such tests depend on their seed more than scripted tests do, which begin in
  * the same way with every seed.
  */
@@ -78,11 +72,11 @@ export function describeReference(
     // Use the last seed, because in a full grade it runs after all other seeds, so leftover state would affect it most.
     test('gives the same trace for a seed alone in a new worker as among the others', async () => {
       const simulations = (await gradeAll()).filter((run) => isSimulation(run.test));
-      const lastSeeds = simulations.map(({ test }) => ({ test, firstSeed: lastSeedOf(test), seeds: 1 }));
+      const lastSeeds = simulations.map(({ test, seedsPlanned }) => ({ test, firstSeed: seedsPlanned, seeds: 1 }));
       const fresh = makePool(1);
       const alone = await gradeReference(lastSeeds, fresh).finally(() => fresh.close());
       const hashesOf = (runs: readonly TestRun[]): unknown =>
-        runs.map((run) => [run.test.id, run.runOf(lastSeedOf(run.test))?.traceHash]);
+        runs.map((run, i) => [run.test.id, run.runOf(lastSeeds[i]!.firstSeed)!.traceHash]);
       expect(hashesOf(alone)).toEqual(hashesOf(simulations));
       expect(alone.length).toBeGreaterThan(15);
     });

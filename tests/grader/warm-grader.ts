@@ -26,13 +26,6 @@ export interface VariationGrade {
   readonly seed?: number;
 }
 
-/** A solution, and the pool for it. Both are valid until the next solution is loaded. */
-export interface LoadedSolution {
-  readonly pool: GradePool;
-  readonly folder: string;
-  readonly folders: PartFolders;
-}
-
 /**
  * Grades one solution after the other in the same folder, as the watch mode does. So the workers keep the compiled
  * and optimized code of unchanged files. Create it where tests are declared: it is closed after them.
@@ -50,8 +43,8 @@ export class WarmGrader {
     });
   }
 
-  /** @param files a changed copy of `referenceFiles` */
-  load(files: Files): LoadedSolution {
+  /** Writes a changed copy of `referenceFiles`. The result is valid until the next solution is loaded. */
+  load(files: Files): { pool: GradePool; folder: string; folders: PartFolders } {
     const home = (this.home ??= makeTemporaryFolder('typekv-variation-'));
     for (const path of this.files.keys()) if (!files.has(path)) rmSync(join(home, path));
     writeFiles(home, new Map([...files].filter(([path, text]) => text !== this.files.get(path))));
