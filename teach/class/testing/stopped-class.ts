@@ -11,6 +11,7 @@ import { basename, join, relative, resolve } from 'node:path';
 
 import type * as Main from '#cli/main';
 import { EDITION } from '#grader/catalogue/course';
+import { RunningCode } from '#grader/result-cache/running-code';
 import { select } from '#grader/run/plan/plan';
 import type { GradeJob } from '#teach/class/jobs/job';
 
@@ -46,6 +47,7 @@ replaceModule('#cli/pack/stub-texts', { stubTexts: async () => new Map() });
 replaceModule('#grader/output/html-bundle', { htmlBundle: () => '' });
 replaceModule('#grader/result-cache/fingerprint', { typekvFingerprint: () => ({ hash: 'this' }) });
 replaceModule('#teach/class/similarity/find-similar', { findSimilar: () => [] });
+RunningCode.prototype.compare = () => undefined;
 
 let writes = 0;
 for (const name of ['writeFileSync', 'appendFileSync', 'renameSync', 'unlinkSync', 'mkdirSync', 'rmdirSync'] as const) {
