@@ -28,7 +28,7 @@ test.each([
   ['soak lab1 --minutes 0.05', /Soaking/],
 ])('%s gives no further verdict', async (command, started) => {
   const words = ['typekv', ...command.split(' '), '--solution', './reference', '--workers', '1'];
-  const child = spawn(process.execPath, words, { cwd: copy, env: withoutNpm(), timeout: 60_000 });
+  const child = spawn(process.execPath, words, { cwd: copy, env: withoutNpm() });
   const end = ended(child);
   const before = await reader(child)(started);
   for (const file of ['grader/version.ts', 'reference/lab1/raw-api.ts']) appendFileSync(join(copy, file), '// New.\n');

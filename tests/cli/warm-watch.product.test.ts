@@ -1,7 +1,7 @@
 /**
  * Goal: after any sequence of edits, a watch shows what a new process shows: the same failure, lines, story and hash.
  * Method: a seed draws the edits. After each, compare one long-lived process with a new one that remembers no result.
- * `EDITS=200` makes more edits, and `SEED=2` others.
+ * `EDITS=200` with `--testTimeout=7200000` makes more edits, and `SEED=2` others.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { on, once } from 'node:events';
@@ -20,7 +20,6 @@ import { SeededChoices } from '#harness/simulation/choices/seeded';
 import { writeFiles } from '#server/system/files';
 
 const EDITS = Number(process.env['EDITS'] ?? 0);
-jest.setTimeout(300_000 + EDITS * 30_000);
 
 /** Each task is named by one of its tests. Its tests call the function `inside` of `file`. */
 const TASKS = [

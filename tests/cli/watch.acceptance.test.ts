@@ -14,7 +14,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { breakReference, inDelete } from '#grader/run/testing/broken-solution';
 import { needing } from '#harness/testing/missing-programs';
 
-import { WAIT_MS, reader } from './testing/read-output';
+import { reader } from './testing/read-output';
 import { runTypekv, startTypekv, withoutNpm } from './testing/run-typekv';
 
 const hasScript = spawnSync('script', ['-qc', 'true', '/dev/null']).status === 0;
@@ -68,7 +68,6 @@ needing('script of util-linux (Debian: bsdutils)', hasScript).test(
       solution.discard();
     }
   },
-  4 * WAIT_MS,
 );
 
 needing('script of util-linux (Debian: bsdutils)', hasScript).test(
@@ -102,24 +101,19 @@ needing('script of util-linux (Debian: bsdutils)', hasScript).test(
       solution.discard();
     }
   },
-  4 * WAIT_MS,
 );
 
-test(
-  'with pipes, it prints plain text without keys, and ends at SIGTERM',
-  async () => {
-    const child = startTypekv('next', '--watch', '--workers', '1');
-    let output = '';
-    child.stdout!.on('data', (chunk: Buffer) => (output += chunk.toString()));
-    const closed = once(child, 'close');
-    await reader(child)(/Write StandaloneStorage\.constructor in [^]*Waiting for a change/).finally(() => child.kill());
-    expect(await closed).toEqual([EXIT.interrupted, null]);
-    expect(output).not.toContain('\x1b');
-    expect(output).not.toContain('q quit');
-    expect(output.trimEnd().split('\n').at(-1)).toBe(WATCH_ENDED);
-  },
-  2 * WAIT_MS,
-);
+test('with pipes, it prints plain text without keys, and ends at SIGTERM', async () => {
+  const child = startTypekv('next', '--watch', '--workers', '1');
+  let output = '';
+  child.stdout!.on('data', (chunk: Buffer) => (output += chunk.toString()));
+  const closed = once(child, 'close');
+  await reader(child)(/Write StandaloneStorage\.constructor in [^]*Waiting for a change/).finally(() => child.kill());
+  expect(await closed).toEqual([EXIT.interrupted, null]);
+  expect(output).not.toContain('\x1b');
+  expect(output).not.toContain('q quit');
+  expect(output.trimEnd().split('\n').at(-1)).toBe(WATCH_ENDED);
+});
 
 /** The processes that a process has started, and that run a script with this name. */
 function childrenOf(pid: number, script: string): string[] {

@@ -40,7 +40,7 @@ async function run(folder: string): Promise<void> {
   try {
     await cluster.start();
     const script = join(folder, 'other-client.py');
-    const { stdout } = await promisify(execFile)(PYTHON, [script, cluster.addresses.get(1)!], { timeout: 100_000 });
+    const { stdout } = await promisify(execFile)(PYTHON, [script, cluster.addresses.get(1)!]);
     expect(stdout.trim().split('\n')).toEqual([
       'reflection and health',
       '3 members',

@@ -10,6 +10,7 @@ import { REFRESH_MS } from '#cluster/members/discovery';
 import { connect, textOf } from '#server/connect/connect';
 import type { ClusterStatus } from '#server/supervisor/cluster-status';
 import { callCluster } from '#server/supervisor/control-client';
+import { type Pending, waitUntil } from '#server/system/waiting';
 
 import { PageReader } from '../pages/page-reader';
 
@@ -28,14 +29,13 @@ function ask<Result>(on: number, method: 'GET' | 'POST', path: string): Promise<
 }
 
 /** Waits until the cluster's status satisfies `holds`. On a timeout, the failure shows the status. */
-async function until(holds: (status: ClusterStatus) => boolean, on: number): Promise<ClusterStatus> {
-  const end = Date.now() + 200_000;
-  for (;;) {
+function until(holds: (status: ClusterStatus) => boolean, on: number): Promise<ClusterStatus> {
+  const look = async (): Promise<Pending | { result: ClusterStatus }> => {
     const status = (await ask<ClusterStatus>(on, 'GET', '/status'))!;
-    if (holds(status)) return status;
-    if (Date.now() > end) throw new Error(`the cluster stays as it is: ${JSON.stringify(status, null, 1)}`);
-    await new Promise((resolve) => setTimeout(resolve, 300));
-  }
+    const progress = JSON.stringify([status.schedulerMembers, status.regions.map(({ stores }) => stores)]);
+    return holds(status) ? { result: status } : { what: `another status than ${JSON.stringify(status)}`, progress };
+  };
+  return waitUntil(look, { patienceMs: 200_000 });
 }
 
 const isReplicated = ({ regions, schedulerMembers }: ClusterStatus): boolean =>

@@ -197,10 +197,8 @@ test('money is neither lost nor made if the leader dies during transfers', async
   const count = (): void => {
     if (++commits === COMMITS) process.kill(leaderProcess, 'SIGKILL');
   };
-  const deadline = Date.now() + 240_000;
-  const isDone = (): boolean => commits >= 2 * COMMITS || Date.now() > deadline;
+  const isDone = (): boolean => commits >= 2 * COMMITS;
   await Promise.all(Array.from({ length: CLIENTS }, () => transfer(isDone, count)));
-  expect(commits).toBeGreaterThanOrEqual(2 * COMMITS);
   expect((await client.query('SELECT SUM(balance), COUNT(*) FROM accounts')).rows).toEqual([['1000', '10']]);
   client.close();
 });

@@ -91,7 +91,7 @@ withRedis().describe('a shared queue', () => {
     const worker = await startWorker();
     await queue.run(job('a'));
     const other = await SharedQueue.connect(`${server.url}/1`, { report, workerWaitMs: 0 });
-    const end = await Promise.race([other.run(job('a')), sleep(15_000, 'still waiting', { ref: false })]);
+    const end = await other.run(job('a'));
     await Promise.all([other.close(), worker.close()]);
     expect(end).toEqual({ kind: 'failed', reason: expect.stringContaining('No worker') });
   });
@@ -160,7 +160,7 @@ withRedis().describe('a shared queue', () => {
     server.command('acl', 'setuser', 'default', '-client|list');
     const without = await startWorker();
     const strict = await SharedQueue.connect(server.url, { report, requiresSandbox: true, workerWaitMs: 0 });
-    const end = await Promise.race([strict.run(job('a')), sleep(10_000, 'still waiting', { ref: false })]);
+    const end = await strict.run(job('a'));
     await Promise.all([strict.close(), without.close()]);
     expect(end).toEqual({ kind: 'failed', reason: expect.stringMatching(/No worker.*--allow-no-sandbox/) });
   });
