@@ -1,7 +1,7 @@
 /**
  * Goal: a student who follows a lesson sees each of its tasks end, in order.
  * Method: begin with the reference in which all stubs of a part throw, and write the functions that each task names.
- * After each task, `findNext` must name a test of the next task that has tests. A scripted test runs with all its
+ * After each task, `next` must name a test of the next task that has tests. A scripted test runs with all its
  * seeds, because later ones add cases, and the others run with one. The last function completes the reference, which
  * other tests grade.
  */
@@ -9,7 +9,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { findNext } from '#cli/next/find-next';
+import { FailureSearch } from '#cli/next/failure-search';
+import { tasksOfCourse } from '#cli/next/tasks';
 import { piecesOf } from '#cli/project/merge/pieces';
 import { EDITION } from '#grader/catalogue/course';
 import { readPage } from '#grader/catalogue/course-part';
@@ -17,11 +18,14 @@ import { isNamedIn } from '#grader/next/comment-hints';
 import { codeIn } from '#grader/next/page-section';
 import { type TaskSection, gradeCommands, taskOfTest, tasksOn } from '#grader/next/task-order';
 import { PROJECT_ROOT } from '#grader/root';
-import { select } from '#grader/run/plan/plan';
+import { type PlannedTest, select } from '#grader/run/plan/plan';
+import type { TestResult } from '#grader/run/results';
+import { WarmPool } from '#grader/run/warm-pool';
 import { type Part, PARTS, pageFile } from '#kit/parts';
 import { listNames } from '#server/system/list-files';
 
-jest.setTimeout(20 * 60_000);
+const pool = new WarmPool(1);
+afterAll(() => pool.close());
 
 interface Stub {
   readonly file: string;
@@ -76,6 +80,18 @@ function stubsAfterTasks(part: Part): readonly (readonly Stub[])[] {
   });
 }
 
+/** The search of `next`, on a worker that all searches share, as in a watch. */
+async function searchFailure(folder: string, part: Part, tests: PlannedTest[]): Promise<TestResult | undefined> {
+  const [parts, round] = [[EDITION.part(part.name)!], pool.nextRound()];
+  const code = { course: EDITION, solution: { name: folder, folder }, assumed: new Set<string>() };
+  const search = new FailureSearch(code, parts, { takePool: () => round, usesFailures: true, running() {} });
+  for (const task of tasksOfCourse(parts, tests, EDITION)) {
+    if (await search.fails(task)) return search.firstFailure(task);
+    search.remember();
+  }
+  return undefined;
+}
+
 const NAMED_PARTS = PARTS.map((part) => [part.name, part] as const);
 
 test.each(NAMED_PARTS)('the tasks of %s end in order', async (_, part) => {
@@ -92,12 +108,7 @@ test.each(NAMED_PARTS)('the tasks of %s end in order', async (_, part) => {
     for (const [at, unwritten] of states.entries()) {
       if (unwritten.length === 0 || !positions.includes(at)) continue;
       writeSolution(folder, part, unwritten);
-      const next = await findNext({ name: folder, folder }, [EDITION.part(part.name)!], {
-        course: EDITION,
-        tests,
-        workers: 1,
-        grading: () => undefined,
-      });
+      const next = await searchFailure(folder, part, tests);
       // A later task that has no function to write may pass at once.
       const writing = states.findIndex(({ length }) => length < unwritten.length);
       const expected = writing < 0 ? undefined : Math.min(...positions.filter((position) => position >= writing));
