@@ -12,7 +12,7 @@ import { RedisServer, withRedis } from '#teach/class/testing/redis-server';
 import { PROJECT_ROOT } from '#grader/root';
 
 import { callTypekv } from './testing/call-typekv';
-import { runTypekv, startTypekv } from './testing/run-typekv';
+import { startTypekv } from './testing/run-typekv';
 
 let folder: string;
 beforeAll(() => {
@@ -50,7 +50,7 @@ function filesIn(out: string): ReadonlyMap<string, string> {
 }
 
 test('every submission has a row, and a second run has the same files', async () => {
-  const { status, stdout, stderr } = await runTypekv(...gradeInto('first'));
+  const { status, stdout, stderr } = await callTypekv(...gradeInto('first'));
   expect([status, stderr]).toEqual([1, '']);
   expect(stdout).toContain('Found 6 submissions.');
   const { submissions } = JSON.parse(readFileSync(join(folder, 'first', 'class.json'), 'utf8')) as ClassResults;

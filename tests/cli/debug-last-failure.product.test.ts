@@ -12,7 +12,8 @@ import { findSolution } from '#grader/run/plan/solution';
 import type { GradeResults } from '#grader/run/results';
 import { breakReference } from '#grader/run/testing/broken-solution';
 
-import { type Ended, debugTypekv, runTypekv } from './testing/run-typekv';
+import { callTypekv } from './testing/call-typekv';
+import { type Ended, debugTypekv } from './testing/run-typekv';
 
 const discards: (() => void)[] = [];
 afterEach(() => discards.splice(0).forEach((discard) => discard()));
@@ -34,8 +35,8 @@ function solutionWith(path: string, ...edits: (readonly [old: string, replacemen
     folder,
     file,
     placeOf: (code: string) => `${basename(file)}:${text.slice(0, text.indexOf(code)).split('\n').length}`,
-    grade: (...words: string[]) => runTypekv('grade', ...words, ...options),
-    next: (...words: string[]) => runTypekv('next', ...words, ...solution),
+    grade: (...words: string[]) => callTypekv('grade', ...words, ...options, '--workers', '1'),
+    next: (...words: string[]) => callTypekv('next', ...words, ...solution, '--workers', '1'),
     debug: (expression: string, ...words: string[]) => debugTypekv(expression, 'grade', ...words, ...options),
     pressF5: (expression = 'null') => debugTypekv(expression, 'grade', '--last-failure', '--in-process', ...options),
   };

@@ -1,14 +1,13 @@
 /** Goal: `lab check` names each mistake of a lab. Method: one check of two tiny labs with injected mistakes. */
-import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
-import { PROJECT_ROOT } from '#grader/root';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 import { sampleLab, writeCourse } from '#teach/own-tests/testing/sample-course';
 
-import { type Ended, ended } from './testing/run-typekv';
+import { callTypekvIn } from './testing/call-typekv';
+import type { Ended } from './testing/run-typekv';
 
 const SOLUTION = `export function start(..._: unknown[]): { add(amount: number): number[] } {
   const sums = [0];
@@ -71,7 +70,7 @@ const folder = makeTemporaryFolder('typekv-lab-');
 let checked: Ended;
 
 function typekv(line: string, cwd = folder): Promise<Ended> {
-  return ended(spawn(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...line.split(' ')], { cwd }));
+  return callTypekvIn(cwd, ...line.split(' '));
 }
 
 function unwrapped(text: string): string {
@@ -84,7 +83,7 @@ beforeAll(async () => {
     writeFileSync(join(folder, path), text);
   }
   checked = await typekv('lab check --seeds 2 --workers 1');
-}, 180_000);
+});
 
 afterAll(() => removeFolder(folder));
 

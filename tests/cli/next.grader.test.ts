@@ -16,80 +16,73 @@ import { EXIT } from '#cli/exit-codes';
 import { PROJECT_ROOT } from '#grader/root';
 import { breakReference } from '#grader/run/testing/broken-solution';
 
-import { runTypekv } from './testing/run-typekv';
-
-const MINUTE = 60_000;
+import { callTypekv } from './testing/call-typekv';
 
 // Under CI, results are not cached, and these tests need the cache.
 delete process.env['CI'];
 
 test('untouched stubs: next names the first function to write, with file and line', async () => {
-  const { status, stdout } = await runTypekv('next');
+  const { status, stdout } = await callTypekv('next');
   expect(status).toBe(EXIT.pointsLost);
   expect(stdout).toMatch(/^Write StandaloneStorage\.constructor in labs\/lab1\/standalone-storage\.ts:\d+\.\n/);
   expect(stdout).toMatch(/Read: "Task 1: the storage", docs\/lab1\.md#task-1-the-storage\n {2}[^]*standalone-storage/);
   expect(stdout).toContain('Run it: npx typekv grade lab1 --test reader-is-a-snapshot\n');
-  const more = await runTypekv('next', '--more');
+  const more = await callTypekv('next', '--more');
   expect(more.status).toBe(EXIT.pointsLost);
   expect(more.stdout).toMatch(/\nHint \d of \d:\n/);
 });
 
-test(
-  'a wrong solution: next shows the first failing test; ' +
-    'after a grade it grades nothing, and a second grade shows the difference and removes old reports',
-  async () => {
-    const solution = breakReference({
-      'raw-api.ts': (text) => text.replace('pairs.length < request.limit', 'pairs.length <= request.limit'),
+test('next shows the first failing test, also from a grade, and a second grade shows the difference', async () => {
+  const solution = breakReference({
+    'raw-api.ts': (text) => text.replace('pairs.length < request.limit', 'pairs.length <= request.limit'),
+  });
+  const words = ['lab1', '--solution', solution.folder];
+  const grade = ['grade', ...words, '--no-type-check'];
+  try {
+    // A failure shows the first hint, so its command gives the second, also if `next` has not run before.
+    const more = await callTypekv('next', 'lab1', '--test', 'scan-bounds', '--more', '--solution', solution.folder);
+    expect(more.stdout).toMatch(/\nHint 2 of \d:\n {2}A snapshot of the engine /);
+    const first = await callTypekv('next', ...words);
+    expect(first.stdout).toMatch(/^Next test: .*\(lab1\/scan-bounds, 4 points\)/s);
+    expect(first.stderr).toBe('Grading lab1 …\n');
+
+    const graded = await callTypekv(...grade, '--report', join(solution.folder, 'reports'));
+    expect(readdirSync(join(solution.folder, 'reports'))).not.toEqual([]);
+    expect(graded.stdout).not.toContain('best grade');
+    // The first failure that a grade lists is the test that `next` names.
+    expect(/^FAILED .*?(\S+), seed /ms.exec(graded.stdout)?.[1]).toBe('lab1/scan-bounds');
+    const [second, seed] = [
+      await callTypekv('next', ...words),
+      await callTypekv(...grade, '--test', 'delete', '--seed', '1'),
+    ];
+    expect(second).toEqual({ ...first, stderr: '' });
+    expect(seed.stdout).not.toContain('best grade');
+
+    copyFileSync(join(PROJECT_ROOT, 'reference', 'lab1', 'raw-api.ts'), solution.file('raw-api.ts'));
+    const corrected = await callTypekv(...grade);
+    expect(readdirSync(join(solution.folder, 'reports'))).toEqual([]);
+    expect(corrected.stdout).toMatch(
+      /Compared with your best grade:\n {2}lab1: \d+ points gained; now pass: binary-data, /,
+    );
+    const again = (await callTypekv(...grade)).stdout;
+    expect(again).toContain('The same tests pass as in your best grade.\n');
+    expect(again).toMatch(/lab1\/delete +│ +3\/3 +│remembered/);
+    expect((await callTypekv(...grade, '--test', 'delete', '--fresh')).stdout).toMatch(/lab1\/delete +│ +3\/3 +│pass/);
+
+    const done = await callTypekv('next', ...words);
+    expect(done).toEqual({
+      status: EXIT.pass,
+      // The command still has to grade, because the result of the test on real sockets is never cached.
+      stderr: 'Grading lab1 …\n',
+      stdout:
+        'All tests of lab1 pass.\nThe next part is lab2aa, Raft: leader election.\n' +
+        `Read: docs/lab2aa.md\nNext: npx typekv next lab2aa --solution ${solution.folder}\n`,
     });
-    const words = ['lab1', '--solution', solution.folder];
-    const grade = ['grade', ...words, '--no-type-check'];
-    try {
-      // A failure shows the first hint, so its command gives the second, also if `next` has not run before.
-      const more = await runTypekv('next', 'lab1', '--test', 'scan-bounds', '--more', '--solution', solution.folder);
-      expect(more.stdout).toMatch(/\nHint 2 of \d:\n {2}A snapshot of the engine /);
-      const first = await runTypekv('next', ...words);
-      expect(first.stdout).toMatch(/^Next test: .*\(lab1\/scan-bounds, 4 points\)/s);
-      expect(first.stderr).toBe('Grading lab1 …\n');
-
-      const graded = await runTypekv(...grade, '--report', join(solution.folder, 'reports'));
-      expect(readdirSync(join(solution.folder, 'reports'))).not.toEqual([]);
-      expect(graded.stdout).not.toContain('best grade');
-      // The first failure that a grade lists is the test that `next` names.
-      expect(/^FAILED .*?(\S+), seed /ms.exec(graded.stdout)?.[1]).toBe('lab1/scan-bounds');
-      const [second, seed] = [
-        await runTypekv('next', ...words),
-        await runTypekv(...grade, '--test', 'delete', '--seed', '1'),
-      ];
-      expect(second).toEqual({ ...first, stderr: '' });
-      expect(seed.stdout).not.toContain('best grade');
-
-      copyFileSync(join(PROJECT_ROOT, 'reference', 'lab1', 'raw-api.ts'), solution.file('raw-api.ts'));
-      const corrected = await runTypekv(...grade);
-      expect(readdirSync(join(solution.folder, 'reports'))).toEqual([]);
-      expect(corrected.stdout).toMatch(
-        /Compared with your best grade:\n {2}lab1: \d+ points gained; now pass: binary-data, /,
-      );
-      const again = (await runTypekv(...grade)).stdout;
-      expect(again).toContain('The same tests pass as in your best grade.\n');
-      expect(again).toMatch(/lab1\/delete +│ +3\/3 +│remembered/);
-      expect((await runTypekv(...grade, '--test', 'delete', '--fresh')).stdout).toMatch(/lab1\/delete +│ +3\/3 +│pass/);
-
-      const done = await runTypekv('next', ...words);
-      expect(done).toEqual({
-        status: EXIT.pass,
-        // The command still has to grade, because the result of the test on real sockets is never cached.
-        stderr: 'Grading lab1 …\n',
-        stdout:
-          'All tests of lab1 pass.\nThe next part is lab2aa, Raft: leader election.\n' +
-          `Read: docs/lab2aa.md\nNext: npx typekv next lab2aa --solution ${solution.folder}\n`,
-      });
-      expect(again.split('\n\n').at(-1)).toBe(done.stdout.replace(/.*\n/, ''));
-    } finally {
-      solution.discard();
-    }
-  },
-  8 * MINUTE,
-);
+    expect(again.split('\n\n').at(-1)).toBe(done.stdout.replace(/.*\n/, ''));
+  } finally {
+    solution.discard();
+  }
+});
 
 test('next stays at the first task that fails, also if a later task has a more basic failure', async () => {
   const solution = breakReference({
@@ -99,7 +92,7 @@ test('next stays at the first task that fails, also if a later task has a more b
         .replace('notFound: true', 'notFound: request.key.length > 0 || request.cf === "none"'),
   });
   try {
-    const { stdout } = await runTypekv('next', 'lab1', '--solution', solution.folder);
+    const { stdout } = await callTypekv('next', 'lab1', '--solution', solution.folder);
     expect(stdout).toMatch(/^1 slip of JavaScript [^]*\nNext test: [^]*\(lab1\/scan-/);
   } finally {
     solution.discard();
@@ -111,7 +104,7 @@ test('after each of the first two files of lab2b, next shows a passing test, and
   try {
     cpSync(join(PROJECT_ROOT, 'reference'), folder, { recursive: true });
     cpSync(join(PROJECT_ROOT, 'labs', 'lab2b'), join(folder, 'lab2b'), { recursive: true });
-    const next = async (): Promise<string> => (await runTypekv('next', 'lab2b', '--solution', folder)).stdout;
+    const next = async (): Promise<string> => (await callTypekv('next', 'lab2b', '--solution', folder)).stdout;
     expect(await next()).toMatch(/^Write persistReady in [^]*\(lab2b\/persist-ready, 0 points\)/);
     const file = join('lab2b', 'peer-storage.ts');
     copyFileSync(join(PROJECT_ROOT, 'reference', file), join(folder, file));
@@ -136,7 +129,7 @@ test('next does not ask for a function that only an early check calls, if the fo
     copyFileSync(join(PROJECT_ROOT, 'labs', 'lab2b', 'peer-storage.ts'), storage);
     writeFileSync(caller, readFileSync(caller, 'utf8').replace('./peer-storage', './my-storage'));
     const next = async (...tests: string[]): Promise<number | null> =>
-      (await runTypekv('next', 'lab2b', '--solution', folder, ...tests.flatMap((name) => ['--test', name]))).status;
+      (await callTypekv('next', 'lab2b', '--solution', folder, ...tests.flatMap((name) => ['--test', name]))).status;
     expect(await next()).toBe(EXIT.pass);
     expect(await next('persist-ready', 'log-on-disk')).toBe(EXIT.pointsLost);
   } finally {
@@ -145,7 +138,7 @@ test('next does not ask for a function that only an early check calls, if the fo
 });
 
 test('with assumed parts, next names a function of the part itself, and its commands assume them too', async () => {
-  const { stdout } = await runTypekv('next', 'lab4b', '--assume', 'lab4a');
+  const { stdout } = await callTypekv('next', 'lab4b', '--assume', 'lab4a');
   expect(stdout).toMatch(/^Write \w+ in labs\/lab4b\//);
   expect(stdout).toMatch(
     new RegExp(
@@ -153,22 +146,22 @@ test('with assumed parts, next names a function of the part itself, and its comm
         /Next hint: npx typekv next lab4b --test \S+ --more --assume lab4a\n/.source,
     ),
   );
-  expect((await runTypekv('next', 'lab4a', '--assume', 'lab4')).stderr).toBe(
+  expect((await callTypekv('next', 'lab4a', '--assume', 'lab4')).stderr).toBe(
     '--assume lab4: no part is left to work on.\n',
   );
 });
 
 test('a grade of untouched stubs says that the part is not started, and ends with one command', async () => {
-  const { status, stdout } = await runTypekv('grade', 'lab2b', '--no-type-check');
+  const { status, stdout } = await callTypekv('grade', 'lab2b', '--no-type-check');
   expect(stdout).toMatch(/^lab2b is not started\. [^]*--assume lab1,lab2a\nNext: npx typekv next lab1\n$/m);
   expect([status, /crash|failed/i.test(stdout)]).toEqual([EXIT.pointsLost, false]);
   // `next` sends the student to the same place.
-  expect(await runTypekv('next', 'lab2b')).toMatchObject({ status, stdout: stdout.split('\n\n').at(-1)! });
+  expect(await callTypekv('next', 'lab2b')).toMatchObject({ status, stdout: stdout.split('\n\n').at(-1)! });
 });
 
 test('a grade that meets the stubs of an earlier part names --assume, and no other grade does', async () => {
   const words = ['grade', 'lab4b', '--test', 'get-versions', '--no-type-check'];
-  expect((await runTypekv(...words)).stdout).not.toContain('The tests also need');
-  const { stdout } = await runTypekv('grade', 'lab2b', '--test', 'everything', '--seeds', '1', '--no-type-check');
+  expect((await callTypekv(...words)).stdout).not.toContain('The tests also need');
+  const { stdout } = await callTypekv('grade', 'lab2b', '--test', 'everything', '--seeds', '1', '--no-type-check');
   expect(stdout).toMatch(/The tests also need lab1, an earlier part\.[^]*--assume/);
 });

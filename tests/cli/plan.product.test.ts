@@ -6,14 +6,15 @@ import { stringify } from 'yaml';
 
 import { makeTemporaryFolder, removeFolder, writeFiles } from '#server/system/files';
 
+import { callTypekv } from './testing/call-typekv';
 import { runTypekv } from './testing/run-typekv';
 
 const folder = makeTemporaryFolder('typekv-test-');
 afterAll(() => removeFolder(folder));
 
 /** Runs a command that must succeed. In `line`, `~` is the folder of the test. */
-async function output(line: string): Promise<string> {
-  const { status, stdout, stderr } = await runTypekv(...line.split(' ').map((word) => word.replace('~', folder)));
+async function output(line: string, typekv = callTypekv): Promise<string> {
+  const { status, stdout, stderr } = await typekv(...line.split(' ').map((word) => word.replace('~', folder)));
   if (status !== 0) throw new Error(`${line} ended with ${status}:\n${stdout}${stderr}`);
   return stdout;
 }
@@ -35,7 +36,7 @@ test('class and term score the archives of hand-in: on time, late and missing', 
   writeFiles(folder, new Map(Object.entries(files)));
 
   const shared = '--course ~/course.yml --roster ~/roster.csv';
-  const grade = `class ~/submissions ${shared} --assignment lab1 --out ~/grades/lab1 --workers 1 --allow-no-sandbox`;
+  const grade = `class ~/submissions ${shared} --assignment lab1 --out ~/grades/lab1 --seeds 1 --allow-no-sandbox`;
   const confirmation = /^ +confirm-missing: .*\n/m.exec(await output(grade))![0];
   const course = readFileSync(join(folder, 'course.yml'), 'utf8').replace('  lab1:\n', `$&${confirmation}`);
   writeFiles(folder, new Map([['course.yml', course]]));
@@ -47,11 +48,11 @@ test('class and term score the archives of hand-in: on time, late and missing', 
 });
 
 test('pack writes an edition that reveals the skipped lab', async () => {
-  const printed = await output('pack --course ~/course.yml --reveal lab3 --out ~/typekv.tgz');
+  const printed = await output('pack --course ~/course.yml --reveal lab3 --out ~/typekv.tgz', runTypekv);
   expect(printed).toContain('with the reference of lab3a, lab3b, lab3c');
 });
 
 test('gradescope writes an autograder', async () => {
-  const printed = await output('gradescope --course ~/course.yml --assignment lab4c --out ~/autograder.zip');
+  const printed = await output('gradescope --course ~/course.yml --assignment lab4c --out ~/autograder.zip', runTypekv);
   expect(printed).toContain('The highest score is 45.');
 });

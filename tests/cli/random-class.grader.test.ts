@@ -22,7 +22,7 @@ import { below, filesIn, projectOf, workOf } from '#teach/class/testing/random-h
 import { termPlans } from '#teach/class/testing/random-term';
 import type { FileAccount } from '#teach/hand-in/hand-in';
 
-import { runTypekv } from './testing/run-typekv';
+import { callTypekv } from './testing/call-typekv';
 
 let folder: string;
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), 'typekv-test-'))));
@@ -86,14 +86,14 @@ test('the points of a row are those of `grade` in the project of the student', a
   const options = ['--test', 'put-then-get', '--seeds', '1', '--workers', '1'];
   const out = join(folder, 'grades');
   expect(
-    (await runTypekv('class', '--allow-no-sandbox', writeDownload(plan), '--parts', 'lab1', '--out', out, ...options))
+    (await callTypekv('class', '--allow-no-sandbox', writeDownload(plan), '--parts', 'lab1', '--out', out, ...options))
       .status,
   ).toBe(1);
   const { submissions } = JSON.parse(readFileSync(join(out, 'class.json'), 'utf8')) as ClassResults;
   for (const student of plan.students.filter(({ handIn }) => handIn.fatal === undefined)) {
     const project = join(folder, student.id);
     writeTree(project, projectOf(workOf(student.handIn, student.id)));
-    await runTypekv('grade', 'lab1', '--solution', project, '--json', `${project}.json`, ...options);
+    await callTypekv('grade', 'lab1', '--solution', project, '--json', `${project}.json`, ...options);
     const { earned } = JSON.parse(readFileSync(`${project}.json`, 'utf8')) as GradeResults;
     expect(earned > 0).toBe(student.handIn.isCorrect);
     expect(onlyRowOf(student, submissions)).toMatchObject({ state: 'graded', earned });
@@ -114,10 +114,10 @@ test.each(['canvas', 'moodle', 'blackboard'] as const)('no listed score is in th
   const idsOf = (isCorrect: boolean): string[] =>
     plan.students.filter(({ handIn }) => handIn.isCorrect === isCorrect).map(({ id }) => id);
 
-  const { status, stdout } = await runTypekv(...words);
+  const { status, stdout } = await callTypekv(...words);
   const listed = idsIn(/^Not imported.*\n(?: .*\n)+/m.exec(stdout)?.[0] ?? '');
   expect([status, listed, imported()]).toEqual([1, idsOf(false), idsOf(true)]);
 
-  const confirmed = await runTypekv(...words, ...stdout.trimEnd().split(' ').slice(-2));
+  const confirmed = await callTypekv(...words, ...stdout.trimEnd().split(' ').slice(-2));
   expect([confirmed.status, imported()]).toEqual([0, plan.students.map(({ id }) => id)]);
 });

@@ -11,9 +11,8 @@ import { PROJECT_ROOT } from '#grader/root';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 
 import { writeUnsyncedLab1 } from '../pages/reader-work';
+import { callTypekvIn } from './testing/call-typekv';
 import { type Ended, ended, withoutNpm } from './testing/run-typekv';
-
-jest.setTimeout(300_000);
 
 const home = makeTemporaryFolder('typekv-repeat-');
 const ADA = 'grades/submissions/ada';
@@ -82,6 +81,6 @@ test.each([
   [`${ADA} --course course.yml`, '--course has no effect'],
   ['run --test delete', '--test has no effect'],
 ])('repeat %s is refused with its cause', async (line, cause) => {
-  const { status, stderr } = await typekv(`repeat ${line}`);
+  const { status, stderr } = await callTypekvIn(home, 'repeat', ...line.split(' '));
   expect([status, stderr]).toEqual([EXIT.usage, expect.stringContaining(cause)]);
 });

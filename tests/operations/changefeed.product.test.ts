@@ -18,7 +18,8 @@ import { LocalCluster } from '#server/supervisor/local-cluster';
 import { waitUntil } from '#server/system/waiting';
 import { FIRST_SCHEMA, SCHEMA_KEY, encodeSchema } from '#sql/catalogue/schema';
 
-import { ended, runTypekv, startTypekv } from '../cli/testing/run-typekv';
+import { callTypekv } from '../cli/testing/call-typekv';
+import { type Ended, ended, startTypekv } from '../cli/testing/run-typekv';
 
 const TRANSACTIONS = 60;
 
@@ -72,6 +73,11 @@ async function dataOf({ client }: Place): Promise<Record<string, string>> {
   return Object.fromEntries(entries.map(({ key, value }) => [textOf(key), textOf(value)]));
 }
 
+/** Runs a feed up to the present. */
+function feedOnce({ directory }: Place, ...words: string[]): Promise<Ended> {
+  return callTypekv('changefeed', '--directory', directory, '--once', ...words);
+}
+
 interface Line {
   readonly key: string;
   readonly value: string | null;
@@ -103,16 +109,7 @@ test('it prints each change once, in commit order, while the store that leads th
   const { regions } = await source.cluster.status();
   await source.cluster.kill(regions[0]!.leader!);
   await write(source, 'killed', TRANSACTIONS / 2);
-  const all = await runTypekv(
-    'changefeed',
-    '--directory',
-    source.directory,
-    '--prefix',
-    'killed/',
-    '--from',
-    '0',
-    '--once',
-  );
+  const all = await feedOnce(source, '--prefix', 'killed/', '--from', '0');
   await isPrinted;
   feed.kill('SIGINT');
   const { status, stdout } = await end;
@@ -126,53 +123,25 @@ test('it prints each change once, in commit order, while the store that leads th
 });
 
 test('with a position file, it continues where it was', async () => {
-  const words = [
-    'changefeed',
-    '--directory',
-    source.directory,
-    '--prefix',
-    'later/',
-    '--position',
-    join(source.directory, 'position'),
-    '--once',
-  ];
-  await runTypekv(...words);
+  const words = ['--prefix', 'later/', '--position', join(source.directory, 'position')];
+  await feedOnce(source, ...words);
   await write(source, 'later', 1);
-  const first = await runTypekv(...words);
+  const first = await feedOnce(source, ...words);
   expect(linesIn(first.stdout)).toMatchObject([{ key: 'later/a' }, { key: 'later/b' }]);
-  expect((await runTypekv(...words)).stdout).toBe('');
+  expect((await feedOnce(source, ...words)).stdout).toBe('');
 });
 
 test('a later --from leaves out changes after the position', async () => {
-  const words = [
-    'changefeed',
-    '--directory',
-    source.directory,
-    '--prefix',
-    'out/',
-    '--position',
-    join(source.directory, 'left-out'),
-    '--once',
-  ];
-  await runTypekv(...words);
+  const words = ['--prefix', 'out/', '--position', join(source.directory, 'left-out')];
+  await feedOnce(source, ...words);
   await write(source, 'out', 2);
-  const all = linesIn(
-    (await runTypekv('changefeed', '--directory', source.directory, '--prefix', 'out/', '--from', '0', '--once'))
-      .stdout,
-  );
-  expect(linesIn((await runTypekv(...words, '--from', all[0]!.timestamp)).stdout)).toEqual(all.slice(2));
+  const all = linesIn((await feedOnce(source, '--prefix', 'out/', '--from', '0')).stdout);
+  expect(linesIn((await feedOnce(source, ...words, '--from', all[0]!.timestamp)).stdout)).toEqual(all.slice(2));
 });
 
 test('two clusters that copy each other have the same data, and copy each transaction once', async () => {
   const copy = async (from: Place, to: Place): Promise<void> => {
-    const { status, stderr } = await runTypekv(
-      'changefeed',
-      '--directory',
-      from.directory,
-      '--copy-to',
-      to.directory,
-      '--once',
-    );
+    const { status, stderr } = await feedOnce(from, '--copy-to', to.directory);
     expect([status, stderr]).toEqual([EXIT.pass, '']);
   };
   await write(source, 'source', 2);
@@ -184,16 +153,7 @@ test('two clusters that copy each other have the same data, and copy each transa
   const data = await dataOf(source);
   expect(data).toMatchObject({ 'source/a': '2', 'target/b': '2' });
   expect(await dataOf(target)).toEqual(data);
-  const feed = await runTypekv(
-    'changefeed',
-    '--directory',
-    source.directory,
-    '--prefix',
-    'source/',
-    '--from',
-    '0',
-    '--once',
-  );
+  const feed = await feedOnce(source, '--prefix', 'source/', '--from', '0');
   expect(linesIn(feed.stdout)).toHaveLength(4);
 });
 
@@ -251,19 +211,18 @@ describe('a source with data that a copy would leave out', () => {
     await put(SQL_PREFIX, SCHEMA_KEY, encodeSchema({ ...FIRST_SCHEMA, views: [view] }));
     await put(RESERVED_KEYS_START, bytesOf('key'), bytesOf('1'));
     await write(place, 'refused', 1);
-    const { status, stderr } = await runTypekv(...copy(), '--once');
+    const { status, stderr } = await callTypekv(...copy(), '--once');
     expect([status, stderr]).toEqual([EXIT.usage, expect.stringMatching(/SQL tables and raw keys and reserved keys/)]);
     expect(await dataOf(target)).not.toHaveProperty(['refused/a']);
     const [, option] = /add (\S+) for all/.exec(stderr)!;
-    expect(await runTypekv(...copy(), '--once', option!)).toMatchObject({ status: EXIT.pass });
+    expect(await callTypekv(...copy(), '--once', option!)).toMatchObject({ status: EXIT.pass });
     expect(await dataOf(target)).toHaveProperty(['refused/a'], '1');
   });
 });
 
 test('a position does not continue in another cluster, unless the user follows the advice', async () => {
   const file = join(source.directory, 'moved');
-  const feed = ({ directory }: Place, ...more: string[]): ReturnType<typeof runTypekv> =>
-    runTypekv('changefeed', '--directory', directory, '--position', file, '--once', ...more);
+  const feed = (place: Place, ...more: string[]): Promise<Ended> => feedOnce(place, '--position', file, ...more);
   await feed(source);
   const { status, stderr } = await feed(target);
   expect([status, stderr]).toEqual([EXIT.usage, expect.stringContaining('another cluster')]);

@@ -22,6 +22,7 @@ import { Network } from '#operations/torture/machines/network';
 import { readControlFile } from '#server/directory/control-file';
 import { DIRECT_CONNECTION } from '#server/grpc/channel/relayed-connection';
 import { TestAuthority } from '#server/grpc/testing/certificates';
+import { callCluster } from '#server/supervisor/control-client';
 import { freePorts } from '#server/supervisor/free-ports';
 import { SqlClient } from '#sql/protocol/sql-client';
 import { loginAndQuery } from '#sql/testing/login-and-query';
@@ -49,7 +50,7 @@ beforeEach(async () => {
 afterEach(async () => {
   for (const forwarder of forwarders.splice(0)) forwarder.kill();
   await typekv.stop();
-  await typekv.print('cluster', 'stop');
+  await callCluster(join(folder, '.cluster'), 'POST', '/stop');
   rmSync(folder, { recursive: true });
 });
 

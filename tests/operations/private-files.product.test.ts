@@ -11,6 +11,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { bytesOf } from '#kit/bytes';
 import { GrpcRawClient } from '#server/grpc/client/grpc-raw-client';
+import { callCluster } from '#server/supervisor/control-client';
 import { freePorts } from '#server/supervisor/free-ports';
 import { CheckoutProgram } from '#tools/release/checkout-program';
 
@@ -48,7 +49,7 @@ describe('with an open umask', () => {
 
   afterEach(async () => {
     await typekv.stop();
-    for (const directory of ['.cluster', 'made']) await typekv.print('cluster', 'stop', '--directory', directory);
+    for (const directory of ['.cluster', 'made']) await callCluster(join(home, directory), 'POST', '/stop');
     process.umask(umask);
     fs.rmSync(home, { recursive: true });
   });

@@ -10,14 +10,14 @@ import { parse } from 'csv-parse/sync';
 
 import { EXIT } from '#cli/exit-codes';
 import { pagesIn } from '#grader/exam/sheets/paper';
-import { PROJECT_ROOT } from '#grader/root';
 import { VERSION } from '#grader/version';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { treeFiles } from '#server/system/list-files';
 import type { ClassResults } from '#teach/class/results';
-import { CheckoutProgram } from '#tools/release/checkout-program';
 import { readJson } from '#tools/release/names';
 import { COURSE_COMMANDS, COURSE_FOLDER } from '#tools/release/sample-course';
+
+import { callTypekvIn } from '../cli/testing/call-typekv';
 
 /** The releases that have recorded a course, the oldest first. */
 export const RECORDED: readonly string[] = RELEASED_FILES.releasesWith(COURSE_FOLDER);
@@ -25,13 +25,19 @@ export const RECORDED: readonly string[] = RELEASED_FILES.releasesWith(COURSE_FO
 export function testRecordedCourse(release: string): void {
   const recorded = mkdtempSync(join(tmpdir(), 'typekv-recorded-'));
   const home = mkdtempSync(join(tmpdir(), 'typekv-course-'));
-  const typekv = new CheckoutProgram(PROJECT_ROOT, home);
   beforeAll(() => {
     for (const folder of [recorded, home]) RELEASED_FILES.of(release).restore(folder, COURSE_FOLDER);
   });
   afterAll(() => {
     for (const folder of [recorded, home]) rmSync(folder, { recursive: true });
   });
+
+  /** Runs a command that must end with `exitCode`, and returns its error or else its output. */
+  async function run(words: readonly string[], exitCode: number = EXIT.pass): Promise<string> {
+    const ended = await callTypekvIn(home, ...words);
+    expect(ended).toEqual({ ...ended, status: exitCode });
+    return exitCode === EXIT.usage ? ended.stderr : ended.stdout;
+  }
 
   /** Versions up to 0.5.0 stored only a hash of the rules of a row. */
   const hasRules = !['0.4.0', '0.5.0'].includes(release);
@@ -49,7 +55,7 @@ export function testRecordedCourse(release: string): void {
   const UNKNOWN_TESTS = 'Graded with own tests that may have changed';
 
   test('term gives the same totals, and writes nothing into the grades', async () => {
-    const output = await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
+    const output = await run(COURSE_COMMANDS.term, EXIT.failed);
     expect(totals(home)).toEqual(totals(recorded));
     expect(output.includes(UNKNOWN_TESTS)).toBe(release === '0.4.0');
     expect(gradeFiles(home)).toEqual(gradeFiles(recorded));
@@ -61,8 +67,8 @@ export function testRecordedCourse(release: string): void {
     const commit = { results, record, changes: [], logLines: '' };
     writeFileSync(join(home, 'grades/.finished/_pending.json'), JSON.stringify(commit));
     rmSync(join(home, 'grades/class.json'));
-    await typekv.run(COURSE_COMMANDS.term, EXIT.usage);
-    await typekv.run(['class', '--out', 'grades']);
+    await run(COURSE_COMMANDS.term, EXIT.usage);
+    await run(['class', '--out', 'grades']);
     expect(readJson(home, 'grades/class.json')).toEqual(results);
   });
 
@@ -70,7 +76,7 @@ export function testRecordedCourse(release: string): void {
     const file = 'greet/hidden.ts';
     // This TypeKV cannot load a test with such an import, but `term` needs only its text.
     writeFileSync(join(home, file), `import '#harness/scenario/check';\n${read(file)}`);
-    const output = await typekv.run(COURSE_COMMANDS.term, EXIT.failed);
+    const output = await run(COURSE_COMMANDS.term, EXIT.failed);
     writeFileSync(join(home, file), read(file, recorded));
     expect([totals(home), output.includes(UNKNOWN_TESTS)]).toEqual(
       release === '0.4.0' ? [totals(recorded), true] : [['', '', ''], false],
@@ -78,14 +84,13 @@ export function testRecordedCourse(release: string): void {
   });
 
   test('exam leaves every sheet and key as it is', async () => {
-    await typekv.run(COURSE_COMMANDS.exam);
+    await run(COURSE_COMMANDS.exam);
     expect(changedPages()).toEqual([]);
   });
 
   test('class refuses to keep a row if its deadline has changed, or if its rules are not known', async () => {
     writeFileSync(join(home, 'course.yml'), read('course.yml').replace('extension: 2 days', 'extension: 3 days'));
-    const words = [...COURSE_COMMANDS.class, 'hand-ins/student-1'];
-    const refusal = typekv.run(words, EXIT.usage).then(() => typekv.print(...words));
+    const refusal = run([...COURSE_COMMANDS.class, 'hand-ins/student-1'], EXIT.usage);
     const output = await refusal.finally(() => writeFileSync(join(home, 'course.yml'), read('course.yml', recorded)));
     expect(oneLine(output)).toContain(hasRules ? 'has changed for them (students).' : 'their rules are not known.');
   });
@@ -99,7 +104,7 @@ export function testRecordedCourse(release: string): void {
     cpSync(join(home, 'hand-ins/student-1'), join(home, 'hand-ins/student-3'), { recursive: true });
 
     const handIns = hasRules ? ['hand-ins/student-1', 'hand-ins/student-3'] : ['hand-ins'];
-    const output = await typekv.run([...COURSE_COMMANDS.class, ...handIns]);
+    const output = await run([...COURSE_COMMANDS.class, ...handIns]);
 
     const after = readJson<ClassResults>(home, 'grades/class.json').submissions;
     expect(after.map(({ score }) => score)).toEqual([first!.score, second!.score, first!.score]);
@@ -110,12 +115,12 @@ export function testRecordedCourse(release: string): void {
   });
 
   test('term then has a total for everybody', async () => {
-    await typekv.run(COURSE_COMMANDS.term);
+    await run(COURSE_COMMANDS.term);
     expect(totals(home)).toEqual([...totals(recorded).slice(0, 2), totals(recorded)[0]]);
   });
 
   test('exam adds the new sheet, keeps the others, and says if their scales differ', async () => {
-    const output = await typekv.run(COURSE_COMMANDS.exam);
+    const output = await run(COURSE_COMMANDS.exam);
     expect(changedPages().sort()).toEqual(['keys.html', 'sheets.html']);
     for (const kind of ['sheets', 'keys']) {
       const pages = [1, 2, 3].map((n) => pagesIn(read(`exam/${kind}/student-${n}.html`)));

@@ -19,6 +19,7 @@ import { ExportedNames } from '#tools/release/exported-names';
 import { resultModules } from '#tools/release/public-modules';
 import { sampleCluster, sampleGrades, writeFailingSolution } from '#tools/release/sample-runs';
 
+import { callTypekv } from '../cli/testing/call-typekv';
 import { RELEASED_NAMES, lostNames } from './removed-names';
 
 const folder = mkdtempSync(join(tmpdir(), 'typekv-results-'));
@@ -51,7 +52,8 @@ describe.each(RELEASED_FILES.releasesWith('replays'))('release %s', (release) =>
     const replay = join(released, file);
     const options = ['--solution', join(folder, 'failing'), '--no-type-check', '--report', join(folder, 'replayed')];
     const json = join(folder, 'replayed.json');
-    await typekv.run(['grade', '--replay', replay, ...options, '--json', json], EXIT.failed);
+    const graded = await callTypekv('grade', '--replay', replay, ...options, '--workers', '1', '--json', json);
+    expect(graded).toMatchObject({ status: EXIT.failed });
     const failed = failedTests(JSON.parse(readFileSync(json, 'utf8')) as GradeResults);
     expect(failed.map(({ failure }) => failure!.rule)).toEqual(['durability']);
   });

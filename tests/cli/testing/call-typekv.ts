@@ -1,3 +1,6 @@
+// esbuild remembers the working directory in which it is loaded, and that must not be the temporary folder of a test.
+import 'esbuild';
+
 import { runCommand } from '#cli/main';
 
 import type { Ended } from './run-typekv';
@@ -7,7 +10,6 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 /**
  * Like `runTypekv`, but in this process, so the calls of a test file share the loaded code and the generated stubs.
  * Calls must not overlap. A command that reads standard input, gets a signal or keeps running needs `runTypekv`.
- * So does one that needs another working directory: esbuild remembers the directory in which it was first loaded.
  */
 export async function callTypekv(...words: string[]): Promise<Ended> {
   const [stdout, stderr] = [capture(process.stdout), capture(process.stderr)];
@@ -22,6 +24,13 @@ export async function callTypekv(...words: string[]): Promise<Ended> {
     for (const signal of SIGNALS)
       for (const listener of process.listeners(signal)) if (!known.includes(listener)) process.off(signal, listener);
   }
+}
+
+/** Like `callTypekv`, in another working directory. */
+export async function callTypekvIn(folder: string, ...words: string[]): Promise<Ended> {
+  const before = process.cwd();
+  process.chdir(folder);
+  return callTypekv(...words).finally(() => process.chdir(before));
 }
 
 /** Collects what is written to a stream, instead of printing it. */

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { PROJECT_ROOT } from '#grader/root';
 import { bytesOf } from '#kit/bytes';
 import { GrpcRawClient } from '#server/grpc/client/grpc-raw-client';
+import { callCluster } from '#server/supervisor/control-client';
 import { SqlClient } from '#sql/protocol/sql-client';
 import { CheckoutProgram } from '#tools/release/checkout-program';
 
@@ -22,7 +23,7 @@ export class UnknownUsers {
   /** @param directories those in which a cluster may run */
   async remove(...directories: string[]): Promise<void> {
     await this.typekv.stop();
-    for (const directory of directories) await this.typekv.print('cluster', 'stop', `--directory=${directory}`);
+    for (const directory of directories) await callCluster(join(this.folder, directory), 'POST', '/stop');
     rmSync(this.folder, { recursive: true });
   }
 }
