@@ -1,13 +1,14 @@
 /** Goal: `lab check` names each mistake of a lab. Method: one check of two tiny labs with injected mistakes. */
+import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
+import { PROJECT_ROOT } from '#grader/root';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 import { sampleLab, writeCourse } from '#teach/own-tests/testing/sample-course';
 
-import { callTypekvIn } from './testing/call-typekv';
-import type { Ended } from './testing/run-typekv';
+import { type Ended, ended } from './testing/run-typekv';
 
 const SOLUTION = `export function start(..._: unknown[]): { add(amount: number): number[] } {
   const sums = [0];
@@ -70,7 +71,7 @@ const folder = makeTemporaryFolder('typekv-lab-');
 let checked: Ended;
 
 function typekv(line: string, cwd = folder): Promise<Ended> {
-  return callTypekvIn(cwd, ...line.split(' '));
+  return ended(spawn(process.execPath, [join(PROJECT_ROOT, 'typekv'), ...line.split(' ')], { cwd }));
 }
 
 function unwrapped(text: string): string {
