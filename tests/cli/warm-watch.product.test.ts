@@ -64,9 +64,9 @@ const KINDS: Readonly<Record<string, Edit>> = {
 /** The grade needs ten seconds to be sure, so this edit is rare. */
 const ENDLESS_LOOP: Edit = { statement: 'for (;;);' };
 
-function startRounds(home: string, testId: string, env: object): ChildProcess {
+function startRounds(home: string, testId: string, workers: number, env: object): ChildProcess {
   const options = { cwd: home, execArgv: ['-r', TYPESCRIPT_HOOK], env: { ...process.env, ...env } };
-  return fork(join(__dirname, 'testing', 'watch-rounds.ts'), [testId], options);
+  return fork(join(__dirname, 'testing', 'watch-rounds.ts'), [testId, String(workers)], options);
 }
 
 async function shownAfter(save: number, child: ChildProcess): Promise<unknown> {
@@ -112,7 +112,7 @@ test.each(TASKS)('after each of $edits edits, a watch of $test shows what a new 
   };
 
   write({});
-  const warm = startRounds(home, task.test, { CI: '' });
+  const warm = startRounds(home, task.test, 2, { CI: '' });
   try {
     let kinds: [string, Edit][] = [];
     for (let save = 0; save < task.edits; save++) {
@@ -125,7 +125,7 @@ test.each(TASKS)('after each of $edits edits, a watch of $test shows what a new 
         await sleep(draw(1_000));
         continue;
       }
-      const cold = startRounds(home, task.test, { CI: '1' });
+      const cold = startRounds(home, task.test, 1, { CI: '1' });
       const [shown, expected] = await Promise.all([
         shownAfter(save, warm),
         shownAfter(save, cold).finally(() => stop(cold)),

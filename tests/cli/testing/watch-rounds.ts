@@ -12,7 +12,7 @@ import { findSolution } from '#grader/run/plan/solution';
 import { WarmPool } from '#grader/run/warm-pool';
 
 const testId = process.argv[2]!;
-const pool = new WarmPool(2);
+const pool = new WarmPool(Number(process.argv[3]));
 const { parts, tests, assumed } = select({ parts: [partOf(testId)] }, EDITION);
 const task = tasksOfCourse(parts, tests, EDITION).find((each) => each.tests.some(({ test }) => test.id === testId))!;
 const solution = findSolution('./reference', EDITION);
