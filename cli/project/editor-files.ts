@@ -40,9 +40,9 @@ function firstOwnTest(course: Course): GradedTest | undefined {
 
 /** The project's debugger configuration: that of a checkout, adapted to the programs of the package. */
 function debuggerSettings(launch: LaunchFile, course: Course): object {
-  // Remove jest's `--selectProjects unit` from the arguments, because a student's project has only one kind of tests.
+  // A student's project lacks the configuration of jest for TypeKV's own tests.
   const argsOf = (args: readonly string[]): readonly string[] =>
-    args.filter((word) => !['--selectProjects', 'unit'].includes(word));
+    args.filter((word) => !['--config', 'tools/jest/config.js'].includes(word));
   const [part, test] = firstOwnTest(course)?.id.split('/') ?? [];
   const defaults: Readonly<Record<string, string | undefined>> = { part, test };
   return {

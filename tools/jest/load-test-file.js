@@ -2,34 +2,49 @@
 
 const path = require('node:path');
 
-const { refuseFocus, refuseUnsupported } = require('./refuse.js');
-const { isSlowTest } = require('./slow-tests.js');
-const { watchStep } = require('./watchdog.js');
+const { processorSeconds } = require('./process-times.js');
+const { refuseFocus, refuseTimeoutArguments, refuseUnsupported } = require('./refuse.js');
+const { project, watchStep } = require('./watchdog.js');
 
-/** The timeouts are far longer than any test takes, so that a busy machine does not fail it. */
-const UNIT_TIMEOUT_MS = 45_000;
-const SLOW_TIMEOUT_MS = 300_000;
+/**
+ * The share of the timeout that all tests of a unit file may need as processor time: 7.5 s. The slowest files need a
+ * fifth of that, so noise does not reach it.
+ */
+const UNIT_BUDGET = 1 / 6;
+
+const watched = { file: '', title: '', timeoutMs: 0 };
+
+/** @param {Partial<typeof watched>} changes */
+function watch(changes) {
+  const { file, title, timeoutMs } = Object.assign(watched, changes);
+  watchStep(title === '' ? file : `${file} › ${title}`, timeoutMs);
+}
 
 refuseFocus();
 refuseUnsupported();
+refuseTimeoutArguments();
+
+// jest-light-runner tells no hook the title of a test. It tells `expect`, just before the test starts.
+const { setState } = expect;
+expect.setState = (state) => {
+  setState(state);
+  if ('currentTestName' in state) watch({ title: String(state.currentTestName) });
+};
+
+jest.setTimeout = (timeoutMs) => {
+  watch({ timeoutMs });
+  return jest;
+};
 
 /**
  * Declares the tests of a file, and hooks for what jest-light-runner lacks: a timeout, and a final cleanup.
  * @param {string} file
  */
 module.exports = function loadTestFile(file) {
-  const name = path.relative(process.cwd(), file);
-  const isSlow = isSlowTest(file);
+  const isUnit = project.name === 'unit';
   // Unit tests share their modules, which saves more time than they need themselves.
-  if (isSlow) forgetOurModules();
+  if (!isUnit) forgetOurModules();
 
-  let timeoutMs = Number(process.env.JEST_TEST_TIMEOUT ?? (isSlow ? SLOW_TIMEOUT_MS : UNIT_TIMEOUT_MS));
-  const watch = () => watchStep(name, timeoutMs);
-  jest.setTimeout = (ms) => {
-    timeoutMs = ms;
-    watch();
-    return jest;
-  };
   const { env } = process;
   const end = () => {
     process.env = env;
@@ -37,21 +52,30 @@ module.exports = function loadTestFile(file) {
     jest.useRealTimers();
   };
 
-  watch();
-  beforeEach(watch);
+  watch({ file: path.relative(process.cwd(), file), title: '', timeoutMs: project.timeoutMs });
   try {
     require(file);
   } catch (error) {
     end();
     throw error;
   }
-  afterEach(() => {
-    // A hook that hangs from here on does not belong to this test.
-    expect.setState({ currentTestName: undefined });
-    watch();
-  });
+  // A hook that hangs from here on does not belong to this test.
+  afterEach(() => watch({ title: '' }));
   afterAll(end);
+  // Loading does not count, because the first file of a worker loads the modules of the others.
+  const startSeconds = processorSeconds();
+  if (isUnit) afterAll(() => checkBudget(processorSeconds() - startSeconds));
 };
+
+/** @param {number} seconds */
+function checkBudget(seconds) {
+  const budget = (UNIT_BUDGET * project.timeoutMs) / 1000;
+  if (seconds > budget)
+    throw new Error(
+      `This file needs ${seconds.toFixed(1)} s of processor time, and the budget of a unit file is ${budget} s. ` +
+        'Make it cheaper, or name it x.acceptance.test.ts.',
+    );
+}
 
 function forgetOurModules() {
   for (const file of Object.keys(require.cache)) if (file.endsWith('.ts')) delete require.cache[file];

@@ -9,6 +9,32 @@ exports.refuseFocus = function refuseFocus() {
   for (const name of ['fit', 'fdescribe']) replace(globalThis, name, `${name} ${advice}`);
 };
 
+/** jest-light-runner ignores a timeout after the function of a test or hook. In the sandbox, it would be wall time. */
+exports.refuseTimeoutArguments = function refuseTimeoutArguments() {
+  const { each } = test;
+  const checkedTest = Object.assign(withoutTimeout(test, 2), {
+    /** @param {Parameters<typeof each>} table */
+    each: (...table) => withoutTimeout(each(...table), 2),
+  });
+  Object.assign(globalThis, { test: checkedTest, it: checkedTest });
+  for (const [name, hook] of Object.entries({ beforeAll, beforeEach, afterEach, afterAll }))
+    Object.assign(globalThis, { [name]: withoutTimeout(hook, 1) });
+};
+
+/**
+ * @param {Function} declare
+ * @param {number} position of the timeout among its arguments
+ */
+function withoutTimeout(declare, position) {
+  /** @param {unknown[]} values */
+  const checked = (...values) => {
+    if (values[position] !== undefined)
+      throw new Error('A timeout as an argument has no effect. Call jest.setTimeout.');
+    declare(...values);
+  };
+  return Object.assign(checked, declare);
+}
+
 /** jest-light-runner accepts these functions, but ignores what they mean. */
 exports.refuseUnsupported = function refuseUnsupported() {
   const advice = "needs jest's sandbox. Name the file x.sandboxed.test.ts.";

@@ -35,7 +35,7 @@ module.exports = class WorkerRunner {
   async runTests(tests, watcher, onStart, onResult, onFailure) {
     const globalConfig = this.#globalConfig;
     if (tests.length > 0 && (globalConfig.collectCoverage || globalConfig.detectOpenHandles))
-      throw new Error("This option needs jest's sandbox. Write it as --coverage or --detectOpenHandles.");
+      throw new Error("This option needs jest's sandbox. Use `npm run test:sandbox`.");
     const queue = [...tests];
     const work = async () => {
       const worker = new TestProcess();

@@ -4,16 +4,20 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 
+import { scripts } from '../../package.json';
+import { readTimes } from './times';
+
 const TIMEOUT_MS = 3_000;
 const PASSING = `test('passes', () => {});`;
 const FAILING = `test('fails', () => expect(1).toBe(2));`;
 const UNIT = ['--selectProjects=unit', '--maxWorkers=1'];
+const ACCEPTANCE = ['--selectProjects=acceptance', '--maxWorkers=1'];
 
 interface Run {
   readonly hasPassed: boolean;
@@ -21,19 +25,23 @@ interface Run {
 }
 
 /** Runs jest in a temporary folder with these files. The folder's name has characters that are special in patterns. */
-async function runJestWith(words: readonly string[], files: Readonly<Record<string, string>>): Promise<Run> {
+async function runJestWith(
+  words: readonly string[],
+  files: Readonly<Record<string, string>>,
+  times?: string,
+): Promise<Run> {
   const temporary = realpathSync(mkdtempSync(join(tmpdir(), 'typekv-jest-')));
   const folder = join(temporary, '[CS 451] (c++)');
   const config = `
-    const config = require(${JSON.stringify(join(PROJECT_ROOT, 'jest.config.js'))});
+    const config = require(${JSON.stringify(join(__dirname, 'config.js'))});
     const cacheDirectory = ${JSON.stringify(join(temporary, 'cache'))};
     const projects = config.projects.map((each) => ({ ...each, roots: [__dirname], cacheDirectory }));
-    module.exports = { ...config, projects, testSequencer: undefined };`;
+    module.exports = { ...config, projects, testTimeout: ${TIMEOUT_MS} };`;
   for (const [name, text] of Object.entries({ 'jest.config.js': config, ...files })) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
   }
-  const env = { ...process.env, JEST_TEST_TIMEOUT: String(TIMEOUT_MS) };
+  const env = { ...process.env, TEST_TIMES: times };
   const child = spawn(process.execPath, [require.resolve('jest/bin/jest'), '--no-colors', ...words], {
     cwd: folder,
     env,
@@ -64,7 +72,7 @@ async function outputOfFailure(...files: readonly string[]): Promise<string> {
 test('a synchronous loop is reported with the file, the title and the function', async () => {
   const file = `function spin() { for (;;); } ${PASSING} describe('a group', () => { test('loops', () => spin()); });`;
   expect(await outputOfFailure(file)).toMatch(
-    /A test hangs: 0\.test\.ts › a group loops\nIt used more than 1 s of CPU time.*\n +at spin /,
+    /A test hangs: 0\.test\.ts › a group loops\nIt computed for most of its 3 s.*\n +at spin /,
   );
 });
 
@@ -90,21 +98,62 @@ test.each([
 
 test('a synchronous wait is reported', async () => {
   const file = `test('blocks', () => { Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0); });`;
-  expect(await outputOfFailure(file)).toContain('A test hangs: 0.test.ts › blocks\nIt waited for more than 3 s.');
+  expect(await outputOfFailure(file)).toContain('A test hangs: 0.test.ts › blocks\nIt waited for most of its 3 s.');
 });
 
+const WORK = `
+  const cpuMs = () => (process.cpuUsage().user + process.cpuUsage().system) / 1000;
+  function work(ms) { for (const end = cpuMs() + ms; cpuMs() < end; ); }`;
+
+const runAcceptance = (text: string): Promise<Run> => runJestWith(ACCEPTANCE, { 'a.acceptance.test.ts': text });
+
 test('the limit holds per test, and a file with a longer timeout has a higher limit', async () => {
-  const file = `
-    const cpuMs = () => (process.cpuUsage().user + process.cpuUsage().system) / 1000;
-    function work(ms) { for (const end = cpuMs() + ms; cpuMs() < end; ); }
-    test.each([1, 2, 3, 4])('short %i', () => work(400));
-    test('long', () => { jest.setTimeout(60000); work(1400); });`;
-  expect(await runJest(file)).toMatchObject({ hasPassed: true });
+  const file = `${WORK}
+    test.each([1, 2, 3, 4])('short %i', () => work(1000));
+    test('long', () => { jest.setTimeout(60000); work(4500); });`;
+  expect(await runAcceptance(file)).toMatchObject({ hasPassed: true });
+});
+
+test('the time in which the process of a test waits for a core does not count', async () => {
+  // The program gets a tenth of a core. Its rival is no descendant of the test, because the rival's parent ends.
+  const script = `taskset -pc "$(cut -d' ' -f39 /proc/$$/stat)" $$; (timeout 5 yes >/dev/null 2>&1 &);
+    nice -n 10 timeout 5 yes >/dev/null; true`;
+  const file = `test('a', () => { require('node:child_process').execSync(${JSON.stringify(script)}); });`;
+  expect(await runAcceptance(file)).toMatchObject({ hasPassed: true });
+});
+
+test('a loop in a process of the test is reported', async () => {
+  const { output } = await runAcceptance(
+    `test('a', () => { require('node:child_process').execSync('yes >/dev/null'); });`,
+  );
+  expect(output).toContain('A test hangs: a.acceptance.test.ts › a\nIt computed for most of its 3 s.');
+});
+
+test('a unit file that outgrows its budget is named, although each of its tests is quick', async () => {
+  const output = await outputOfFailure(`${WORK} test.each([1, 2, 3])('%i', () => work(200));`, PASSING);
+  expect([filesWith('FAIL', output), filesWith('PASS', output)]).toEqual([['0.test.ts'], ['1.test.ts']]);
+  expect(output).toContain('the budget of a unit file is 0.5 s');
+});
+
+test('the table of a run has the processor time of a file with its processes, and only passed files are skipped', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'typekv-times-'));
+  const table = join(folder.path, 'times.tsv');
+  const program = JSON.stringify(`${WORK} work(1000);`);
+  const busy = `test('a', () => { require('node:child_process').execFileSync(process.execPath, ['-e', ${program}]); });`;
+  await runJestWith(ACCEPTANCE, { 'a.acceptance.test.ts': busy, 'b.acceptance.test.ts': FAILING }, table);
+  const lines = [...readTimes(table)].filter(([path]) => path !== undefined);
+  expect(lines.map(([, { result }]) => result)).toEqual(['passed', 'failed']);
+  expect(lines[0]![1].processorSeconds).toBeGreaterThanOrEqual(1);
+
+  writeFileSync(table, '1\t1\tpassed\ttests/workflows.test.ts\n1\t1\tfailed\ttests/compare-and-swap.test.ts\n');
+  const words = ['tests/workflows', 'tests/compare-and-swap', '--listTests', '--config', join(__dirname, 'config.js')];
+  const { output } = await runJestWith(words, {}, table);
+  expect(output.match(/[\w-]+\.test\.ts/g)).toEqual(['compare-and-swap.test.ts']);
 });
 
 test('a test that waits forever is reported', async () => {
   const output = await outputOfFailure(`${PASSING} test('waits', () => new Promise(() => {}));`);
-  expect(output).toContain('A test hangs: 0.test.ts › waits\nIt waited for more than 3 s.');
+  expect(output).toContain('A test hangs: 0.test.ts › waits\nIt waited for most of its 3 s.');
 });
 
 test('a test with an uncaught error fails', async () => {
@@ -137,6 +186,9 @@ const HIDDEN_FAILURES = {
   fdescribe: `fdescribe('a', () => { ${PASSING} }); ${FAILING}`,
   failing: `test.failing('a', () => {});`,
   assertions: `test('a', () => expect.assertions(1));`,
+  'test-timeout': `test('a', () => {}, 1);`,
+  'each-timeout': `it.each([1])('a', () => {}, 1);`,
+  'hook-timeout': `${PASSING} beforeAll(() => {}, 1);`,
   empty: '',
 };
 
@@ -185,13 +237,14 @@ test('one worker runs the files of two projects', async () => {
   expect([hasPassed, filesWith('PASS', output)]).toEqual([true, ['a.test.ts', 'b.acceptance.test.ts']]);
 });
 
-test('--coverage reports the code that has run, and a spelling that would report nothing is refused', async () => {
+test('coverage is reported by the script for the sandbox, and refused by the others', async () => {
   const bytes = JSON.stringify(join(PROJECT_ROOT, 'kit', 'bytes'));
   const files = { 'a.test.ts': `test('a', () => { require(${bytes}).bytesOf('a'); });` };
-  expect((await runJestWith([...UNIT, '--coverage'], files)).output).toMatch(/ bytes\.ts +\| +[1-9]/);
-  expect(await runJestWith([...UNIT, '--collect-coverage'], files)).toEqual({
+  const [, ...options] = scripts['test:sandbox'].replace(/ --config .*/, '').split(' ');
+  expect((await runJestWith([...options, '--coverage'], files)).output).toMatch(/ bytes\.ts +\| +[1-9]/);
+  expect(await runJestWith([...UNIT, '--coverage'], files)).toEqual({
     hasPassed: false,
-    output: expect.stringContaining('Write it as --coverage'),
+    output: expect.stringContaining('npm run test:sandbox'),
   });
 });
 

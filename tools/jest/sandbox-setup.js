@@ -1,8 +1,24 @@
 'use strict';
 /** Prepares a test file that runs in jest's sandbox. */
+const { relative } = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
 
-require('./refuse.js').refuseFocus();
+const { refuseFocus, refuseTimeoutArguments } = require('./refuse.js');
+const { startTiming } = require('./times.js');
+const { endWatchdog, watchStep } = require('./watchdog.js');
+
+const TIMEOUT_MS = 300_000;
+
+refuseFocus();
+refuseTimeoutArguments();
+
+const file = expect.getState().testPath ?? '';
+const endTiming = startTiming(file);
+
+// jest's timeout counts wall time, and cannot interrupt a loop. So the watchdog replaces it.
+jest.setTimeout(2 ** 31 - 1);
+watchStep(relative('.', file), TIMEOUT_MS);
+beforeEach(() => watchStep(`${relative('.', file)} › ${expect.getState().currentTestName}`, TIMEOUT_MS));
 
 // An error in an explanation must fail our tests. See grader/run/explain/omissions.ts.
 process.env.TYPEKV_STRICT = '1';
@@ -13,4 +29,8 @@ process.exit = (code) => {
 };
 
 // jest ignores errors after the last hook, so let the pending rejections and the timers that are due come first.
-afterAll(() => sleep(1));
+afterAll(async () => {
+  await sleep(1);
+  endTiming('ran');
+  await endWatchdog();
+});

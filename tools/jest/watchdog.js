@@ -22,6 +22,9 @@ const step = {
 
 /** @typedef {typeof step} Step */
 
+/** The project of the file that this process runs. */
+exports.project = { name: '', timeoutMs: 0 };
+
 /**
  * Tells `watchdog-thread.js` what this process runs from now on.
  * @param {string} name for the report
@@ -38,4 +41,9 @@ exports.watchStep = function watchStep(name, timeoutMs) {
 
 exports.stopWatching = function stopWatching() {
   step.timeoutMs[0] = 0;
+};
+
+/** In jest's sandbox, each file has its own instance of this module, and so its own thread. */
+exports.endWatchdog = async function endWatchdog() {
+  await thread?.terminate();
 };

@@ -12,16 +12,14 @@ const { inspect } = require('node:util');
 require('#harness/typescript/register');
 const { useCondition } = require('#harness/typescript/find-own-file');
 const { load } = require('./import-hook.js');
-const { stopWatching, watchStep } = require('./watchdog.js');
+const { startTiming } = require('./times.js');
+const { project, stopWatching, watchStep } = require('./watchdog.js');
 
 /** @import { Config, OnTestFailure, OnTestSuccess } from 'jest-runner' */
 
 /** @typedef {{ globalConfig: Config.GlobalConfig, config: Config.ProjectConfig, path: string }} Task */
 /** @typedef {{ result: Parameters<OnTestSuccess>[1] } | { error: Parameters<OnTestFailure>[1] }} Outcome */
 /** @typedef {Outcome & { hasPassed: boolean }} Report */
-
-/** How long the timers, sockets and processes of a file may continue after its last test. Then the file fails. */
-const LEFTOVERS_TIMEOUT_MS = Number(process.env.JEST_TEST_TIMEOUT ?? 45_000);
 
 // As in jest's own environment.
 Error.stackTraceLimit = 100;
@@ -34,19 +32,24 @@ registerHooks({ load });
 
 process.once('disconnect', () => process.exit());
 process.on('message', async (/** @type {Task} */ task) => {
-  const outcome = await runFile(task);
+  const endTiming = startTiming(task.path);
+  const timeoutMs = task.globalConfig.testTimeout ?? task.config.testTimeout ?? 0;
+  const outcome = await runFile(task, timeoutMs);
   // A failed test may have skipped its cleanup. Waiting for that would only replace its message with a timeout.
   const hasPassed = 'result' in outcome && outcome.result.numFailingTests === 0;
-  if (hasPassed) await waitUntilIdle(relative(process.cwd(), task.path));
+  if (hasPassed) await waitUntilIdle(relative(process.cwd(), task.path), timeoutMs);
+  endTiming(hasPassed ? 'passed' : 'failed');
   process.send?.({ ...outcome, hasPassed });
 });
 
 /**
  * Calls jest-light-runner as jest does. With one worker, it runs the file in this process.
  * @param {Task} task
+ * @param {number} timeoutMs
  */
-async function runFile({ globalConfig, config, path }) {
+async function runFile({ globalConfig, config, path }, timeoutMs) {
   const { default: LightRunner } = await import('jest-light-runner');
+  Object.assign(project, { name: config.displayName?.name, timeoutMs });
   /** @type {Outcome | undefined} */
   let outcome;
   await new LightRunner({ ...globalConfig, maxWorkers: 1 }).runTests(
@@ -62,9 +65,13 @@ async function runFile({ globalConfig, config, path }) {
 /**
  * Waits until the event loop is empty, because a callback of the file can fail until then.
  * @param {string} name
+ * @param {number} timeoutMs
  */
-async function waitUntilIdle(name) {
-  watchStep(`${name} left a timer, a socket or a process open. Try --detectOpenHandles.`, LEFTOVERS_TIMEOUT_MS);
+async function waitUntilIdle(name, timeoutMs) {
+  watchStep(
+    `${name} left a timer, a socket or a process open. Try npm run test:sandbox -- --detectOpenHandles.`,
+    timeoutMs,
+  );
   process.channel?.unref();
   await once(process, 'beforeExit');
   process.channel?.ref();

@@ -1,0 +1,43 @@
+'use strict';
+/**
+ * Tables with one line per test file. The columns are the processor time and the wall time in seconds, the result, and
+ * the path. `.ci/run` names the table of its run in the variable `TEST_TIMES`, and `times.tsv` is that of an earlier run.
+ */
+const { appendFileSync, existsSync, readFileSync } = require('node:fs');
+const { relative } = require('node:path');
+
+const { ROOT } = require('./common-settings.js');
+const { processorSeconds } = require('./process-times.js');
+
+const THIS_RUN = process.env.TEST_TIMES;
+
+/**
+ * Returns the function that adds the file's line to the table of this run.
+ * @param {string} file
+ * @returns {(result: 'passed' | 'failed' | 'ran') => void}
+ */
+function startTiming(file) {
+  if (THIS_RUN === undefined) return () => {};
+  const read = () => [processorSeconds(), process.uptime()];
+  const start = read();
+  return (result) => {
+    const times = read().map((now, i) => (now - (start[i] ?? 0)).toFixed(1));
+    appendFileSync(THIS_RUN, `${[...times, result, relative(ROOT, file)].join('\t')}\n`);
+  };
+}
+
+/**
+ * Returns the last line of each file, by its path from the root.
+ * @param {string | undefined} table
+ */
+function readTimes(table) {
+  const lines = table !== undefined && existsSync(table) ? readFileSync(table, 'utf8').split('\n') : [];
+  return new Map(
+    lines.map((line) => {
+      const [processor, wall, result, path] = line.split('\t');
+      return [path, { processorSeconds: Number(processor), wallSeconds: Number(wall), result }];
+    }),
+  );
+}
+
+module.exports = { THIS_RUN, readTimes, startTiming };
