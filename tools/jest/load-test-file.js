@@ -2,6 +2,7 @@
 
 const path = require('node:path');
 
+const { AFTER_EVERY_TEST } = require('#harness/testing/after-every-test');
 const { processorSeconds } = require('./process-times.js');
 const { refuseFocus, refuseTimeoutArguments, refuseUnsupported } = require('./refuse.js');
 const { project, watchStep } = require('./watchdog.js');
@@ -37,14 +38,11 @@ jest.setTimeout = (timeoutMs) => {
 };
 
 /**
- * Declares the tests of a file, and hooks for what jest-light-runner lacks: a timeout, and a final cleanup.
+ * Declares the tests of a file, and hooks for what jest-light-runner lacks: a timeout, and a final cleanup. The
+ * files of a worker share their modules, because loading and optimizing them takes longer than most tests.
  * @param {string} file
  */
 module.exports = function loadTestFile(file) {
-  const isUnit = project.name === 'unit';
-  // Unit tests share their modules, which saves more time than they need themselves.
-  if (!isUnit) forgetOurModules();
-
   const { env } = process;
   const end = () => {
     process.env = env;
@@ -53,6 +51,9 @@ module.exports = function loadTestFile(file) {
   };
 
   watch({ file: path.relative(process.cwd(), file), title: '', timeoutMs: project.timeoutMs });
+  afterEach(async () => {
+    for (const cleanUp of AFTER_EVERY_TEST) await cleanUp();
+  });
   try {
     require(file);
   } catch (error) {
@@ -64,7 +65,7 @@ module.exports = function loadTestFile(file) {
   afterAll(end);
   // Loading does not count, because the first file of a worker loads the modules of the others.
   const startSeconds = processorSeconds();
-  if (isUnit) afterAll(() => checkBudget(processorSeconds() - startSeconds));
+  if (project.name === 'unit') afterAll(() => checkBudget(processorSeconds() - startSeconds));
 };
 
 /** @param {number} seconds */
@@ -75,8 +76,4 @@ function checkBudget(seconds) {
       `This file needs ${seconds.toFixed(1)} s of processor time, and the budget of a unit file is ${budget} s. ` +
         'Make it cheaper, or name it x.acceptance.test.ts.',
     );
-}
-
-function forgetOurModules() {
-  for (const file of Object.keys(require.cache)) if (file.endsWith('.ts')) delete require.cache[file];
 }

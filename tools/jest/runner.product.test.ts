@@ -172,6 +172,16 @@ test('the spies and fake timers of a test end with its file', async () => {
   expect(await runJest(file, file, file)).toMatchObject({ hasPassed: true });
 });
 
+test('a simulation that a test has left running is stopped, in each file of a worker', async () => {
+  const helper = JSON.stringify(join(PROJECT_ROOT, 'harness/scenario/testing/stepped-simulation.ts'));
+  const file = `const { SteppedSimulation } = require(${helper});
+    let stop;
+    test('starts', async () => { stop = jest.spyOn(await SteppedSimulation.start(), 'stop'); });
+    test('was stopped', () => expect(stop).toHaveBeenCalled());`;
+  const files = { 'a.acceptance.test.ts': file, 'b.acceptance.test.ts': file };
+  expect(await runJestWith([...ACCEPTANCE, '--testTimeout=60000'], files)).toMatchObject({ hasPassed: true });
+});
+
 const HIDDEN_FAILURES = {
   rejection: `test('a', () => { void Promise.reject(new Error('lost')); });`,
   'missing-await': `test('a', () => { void expect(Promise.resolve(1)).resolves.toBe(2); });`,

@@ -3,6 +3,7 @@
 const { relative } = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
 
+const { AFTER_EVERY_TEST } = require('#harness/testing/after-every-test');
 const { refuseFocus, refuseTimeoutArguments } = require('./refuse.js');
 const { startTiming } = require('./times.js');
 const { endWatchdog, watchStep } = require('./watchdog.js');
@@ -19,6 +20,10 @@ const endTiming = startTiming(file);
 jest.setTimeout(2 ** 31 - 1);
 watchStep(relative('.', file), TIMEOUT_MS);
 beforeEach(() => watchStep(`${relative('.', file)} › ${expect.getState().currentTestName}`, TIMEOUT_MS));
+
+afterEach(async () => {
+  for (const cleanUp of AFTER_EVERY_TEST) await cleanUp();
+});
 
 // An error in an explanation must fail our tests. See grader/run/explain/omissions.ts.
 process.env.TYPEKV_STRICT = '1';

@@ -1,12 +1,13 @@
 import type { ScenarioContext } from '#harness/scenario/context';
 import { runScenario } from '#harness/scenario/run-scenario';
 import { hostTurn } from '#harness/simulation/yield';
+import { AFTER_EVERY_TEST } from '#harness/testing/after-every-test';
 import { requireModule } from '#harness/testing/require-module';
 
 /** The simulations of the current test, from the oldest to the newest. */
 let running: SteppedSimulation[] = [];
 
-afterEach(async () => {
+AFTER_EVERY_TEST.push(async () => {
   // Stop the simulations in reverse order, because the listeners of `RunFailed.onMade` form a stack.
   const failures: unknown[] = [];
   for (const simulation of running.toReversed()) await simulation.stop().catch((error) => failures.push(error));
