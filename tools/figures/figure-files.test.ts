@@ -1,4 +1,7 @@
-/** Goal: the recorded figures agree with their pages. `table-copies.test.ts` compares their blocks with their data. */
+/**
+ * Goal: the recorded figures agree with their pages. `table-copies.acceptance.test.ts` compares their blocks with their
+ * data.
+ */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 

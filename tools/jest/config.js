@@ -24,7 +24,7 @@ const named = (name) => ({ displayName: name, testMatch: endingWith(`.${name}.te
 const unit = {
   ...inNode,
   displayName: 'unit',
-  testTimeout: 45_000,
+  testTimeout: 40_000,
   testMatch: endingWith('.test.ts'),
   testPathIgnorePatterns: [
     '/node_modules/',

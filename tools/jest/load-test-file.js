@@ -8,10 +8,10 @@ const { refuseFocus, refuseTimeoutArguments, refuseUnsupported } = require('./re
 const { project, watchStep } = require('./watchdog.js');
 
 /**
- * The share of the timeout that all tests of a unit file may need as processor time: 7.5 s. The slowest files need a
- * fifth of that, so noise does not reach it.
+ * The share of the timeout that all tests of a unit file may need as processor time: 10 s. A file needs about a
+ * second, and up to five if it is the first to compile the graded tests.
  */
-const UNIT_BUDGET = 1 / 6;
+const UNIT_BUDGET = 1 / 4;
 
 const watched = { file: '', title: '', timeoutMs: 0 };
 

@@ -130,9 +130,9 @@ test('a loop in a process of the test is reported', async () => {
 });
 
 test('a unit file that outgrows its budget is named, although each of its tests is quick', async () => {
-  const output = await outputOfFailure(`${WORK} test.each([1, 2, 3])('%i', () => work(200));`, PASSING);
+  const output = await outputOfFailure(`${WORK} test.each([1, 2, 3])('%i', () => work(300));`, PASSING);
   expect([filesWith('FAIL', output), filesWith('PASS', output)]).toEqual([['0.test.ts'], ['1.test.ts']]);
-  expect(output).toContain('the budget of a unit file is 0.5 s');
+  expect(output).toContain('the budget of a unit file is 0.75 s');
 });
 
 test('the table of a run has the processor time of a file with its processes, and only passed files are skipped', async () => {

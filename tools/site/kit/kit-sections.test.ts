@@ -1,6 +1,7 @@
 /**
  * Goal: a student can look up every name of the kit that a part needs, without opening its source. Method: compare the
- * reference, the stubs and the lessons with the page about the kit. `table-copies.test.ts` checks that it is current.
+ * reference, the stubs and the lessons with the page about the kit. `table-copies.acceptance.test.ts` checks that
+ * it is current.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
