@@ -94,5 +94,4 @@ test.each([undefined, '2 days', '4 days', '40 hours'])(
     });
     expect(gains).toBeGreaterThan(0);
   },
-  300_000,
 );

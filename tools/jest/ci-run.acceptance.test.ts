@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { PROJECT_ROOT } from '#grader/root';
 import { needing } from '#harness/testing/missing-programs';
 
-const { test } = needing('Linux', process.platform === 'linux');
+const { test } = needing('tini (Debian: tini)', spawnSync('tini', ['--version']).status === 0);
 
 const home = mkdtempDisposableSync(join(tmpdir(), 'typekv-ci-'));
 afterAll(() => home.remove());

@@ -4,12 +4,20 @@ const { readFileSync, readdirSync } = require('node:fs');
 
 const TICKS_PER_SECOND = 100;
 
-/** The processor time of this process, and of the descendants that have ended. A detached process does not count. */
+/** The processor time of this process, and of the descendants that have ended. */
 function processorSeconds() {
   const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6 + secondsOfChildren(process.pid);
+}
+
+/**
+ * The processor time of the children for whose end a process has waited.
+ * @param {number} pid
+ */
+function secondsOfChildren(pid) {
   // The second field is the program's name in parentheses. Fields 16 and 17 are the times of the children.
-  const fields = /\) (?:\S+ ){13}(\d+) (\d+)/.exec(read('/proc/self/stat')) ?? [];
-  return (user + system) / 1e6 + (Number(fields[1] ?? 0) + Number(fields[2] ?? 0)) / TICKS_PER_SECOND;
+  const fields = /\) (?:\S+ ){13}(\d+) (\d+)/.exec(read(`/proc/${pid}/stat`)) ?? [];
+  return (Number(fields[1] ?? 0) + Number(fields[2] ?? 0)) / TICKS_PER_SECOND;
 }
 
 /** @typedef {{ pid: number, runningMs: number, queuedMs: number }} Thread `queuedMs` is its wait for a core. */
@@ -46,4 +54,4 @@ function unlessGone(action, otherwise) {
   }
 }
 
-module.exports = { processorSeconds, threadsBelow, unlessGone };
+module.exports = { processorSeconds, secondsOfChildren, threadsBelow, unlessGone };

@@ -10,6 +10,8 @@ const { fork } = require('node:child_process');
 const { once } = require('node:events');
 const { join } = require('node:path');
 
+const { THIS_RUN } = require('./times.js');
+
 /** @import { ChildProcess } from 'node:child_process' */
 /** @import { Socket } from 'node:net' */
 /** @import { Config, OnTestFailure, OnTestStart, OnTestSuccess, Test, TestWatcher } from 'jest-runner' */
@@ -89,7 +91,9 @@ class TestProcess {
 
 /** The worker gets no terminal, so tests behave as they do in CI, and never take the keys of --watch. */
 function startWorker() {
-  const child = fork(join(__dirname, 'worker.js'), { stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
+  // tini adopts the processes that lose their parent, so that the table of times includes them.
+  const program = THIS_RUN === undefined ? {} : { execPath: 'tini', execArgv: ['-s', '--', process.execPath] };
+  const child = fork(join(__dirname, 'worker.js'), { ...program, stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
   for (const name of /** @type {const} */ (['stdout', 'stderr'])) {
     const pipe = /** @type {Socket} */ (child[name]);
     pipe.on('data', (chunk) => process[name].write(chunk));

@@ -139,7 +139,11 @@ test('the table of a run has the processor time of a file with its processes, an
   using folder = mkdtempDisposableSync(join(tmpdir(), 'typekv-times-'));
   const table = join(folder.path, 'times.tsv');
   const program = JSON.stringify(`${WORK} work(1000);`);
-  const busy = `test('a', () => { require('node:child_process').execFileSync(process.execPath, ['-e', ${program}]); });`;
+  // The shell ends first, so the program becomes an orphan.
+  const busy = `test('a', () => {
+    const pid = require('node:child_process').execFileSync('sh', ['-c', 'node -e "$0" & echo $!', ${program}]);
+    while (require('node:fs').existsSync('/proc/' + Number(pid)));
+  });`;
   await runJestWith(ACCEPTANCE, { 'a.acceptance.test.ts': busy, 'b.acceptance.test.ts': FAILING }, table);
   const lines = [...readTimes(table)].filter(([path]) => path !== undefined);
   expect(lines.map(([, { result }]) => result)).toEqual(['passed', 'failed']);

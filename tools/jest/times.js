@@ -7,7 +7,7 @@ const { appendFileSync, existsSync, readFileSync } = require('node:fs');
 const { relative } = require('node:path');
 
 const { ROOT } = require('./common-settings.js');
-const { processorSeconds } = require('./process-times.js');
+const { processorSeconds, secondsOfChildren } = require('./process-times.js');
 
 const THIS_RUN = process.env.TEST_TIMES;
 
@@ -18,7 +18,8 @@ const THIS_RUN = process.env.TEST_TIMES;
  */
 function startTiming(file) {
   if (THIS_RUN === undefined) return () => {};
-  const read = () => [processorSeconds(), process.uptime()];
+  // The parent has adopted the orphans of this process. See runner.js.
+  const read = () => [processorSeconds() + secondsOfChildren(process.ppid), process.uptime()];
   const start = read();
   return (result) => {
     const times = read().map((now, i) => (now - (start[i] ?? 0)).toFixed(1));
