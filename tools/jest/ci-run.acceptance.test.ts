@@ -16,7 +16,11 @@ const [checkout, calls] = [join(home.path, 'checkout'), join(home.path, 'calls')
 beforeAll(() => {
   mkdirSync(join(checkout, '.ci'), { recursive: true });
   copyFileSync(join(PROJECT_ROOT, '.ci', 'run'), join(checkout, '.ci', 'run'));
-  const program = `#!/bin/bash\necho "$*" >>${calls}\n[[ $* != *$FAIL* ]] || exit 1\n[[ $* != *$STOP* ]] || kill -9 0`;
+  const program = `#!/bin/bash
+    echo "$*" >>${calls}
+    if [[ $* = *$FAIL* ]]; then exit 1; fi
+    # As Ctrl+C does.
+    if [[ $* = *$STOP* ]]; then kill -INT -- -$(($(ps -o sid= $$))) && exec sleep 3600; fi`;
   for (const file of ['npm', 'npx', 'checkout/.ci/windows'])
     writeFileSync(join(home.path, file), program, { mode: 0o700 });
   writeFileSync(join(home.path, 'dpkg-query'), '#!/bin/sh\necho installed', { mode: 0o700 });
@@ -46,7 +50,7 @@ test.each(['lint', 'product'])('if the step %s fails, the others still run, and 
 
 test('an interrupted run repeats only the steps that have not passed, unless a file has changed', () => {
   const everything = run('grader').calls;
-  run('grader', { STOP: '--quick' });
+  expect(run('grader', { STOP: '--quick' }).status).toBe(130);
   expect(run('grader')).toMatchObject({ status: 0, calls: everything.filter((call) => !call.startsWith('jest')) });
   run('grader', { STOP: '--quick' });
   writeFileSync(join(checkout, 'new.ts'), '');
