@@ -135,13 +135,14 @@ test('a unit file that outgrows its budget is named, although each of its tests 
   expect(output).toContain('the budget of a unit file is 0.75 s');
 });
 
-test('the table of a run has the processor time of a file with its processes, and only passed files are skipped', async () => {
+test('the table of a run has the time of a file with its processes, and only passed files are skipped', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'typekv-times-'));
   const table = join(folder.path, 'times.tsv');
-  const program = JSON.stringify(`${WORK} work(1000);`);
+  const code = JSON.stringify(`${WORK} work(1000);`);
   // The shell ends first, so the program becomes an orphan.
   const busy = `test('a', () => {
-    const pid = require('node:child_process').execFileSync('sh', ['-c', 'node -e "$0" & echo $!', ${program}]);
+    const { execFileSync } = require('node:child_process');
+    const pid = execFileSync('sh', ['-c', 'node -e "$0" & echo $!', ${code}]);
     while (require('node:fs').existsSync('/proc/' + Number(pid)));
   });`;
   await runJestWith(ACCEPTANCE, { 'a.acceptance.test.ts': busy, 'b.acceptance.test.ts': FAILING }, table);

@@ -1,7 +1,7 @@
 'use strict';
 /**
  * Tables with one line per test file. The columns are the processor time and the wall time in seconds, the result, and
- * the path. `.ci/run` names the table of its run in the variable `TEST_TIMES`, and `times.tsv` is that of an earlier run.
+ * the path. `.ci/run` names the table of its run in the variable `TEST_TIMES`. `times.tsv` is that of an earlier run.
  */
 const { appendFileSync, existsSync, readFileSync } = require('node:fs');
 const { relative } = require('node:path');
