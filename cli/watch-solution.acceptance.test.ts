@@ -1,14 +1,13 @@
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { UsageError } from '#grader/usage-error';
+import { folderForFile } from '#harness/testing/fixtures';
 import { writeFiles } from '#server/system/files';
 
 import { SolutionWatch } from './watch-solution';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-watch-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = folderForFile();
 
 function saveByRename(): void {
   writeFileSync(join(folder, 'code.tmp'), 'new');

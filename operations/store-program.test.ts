@@ -1,14 +1,13 @@
-import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { afterTest, folderForFile } from '#harness/testing/fixtures';
 import { PART_FOLDERS } from '#kit/parts';
 
 import { storeProgram } from './store-program';
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-store-program-'));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = folderForFile();
 
 const UP_TO_LAB2 = join(home, 'up-to-lab2');
 for (const folder of ['lab1', 'lab2a', 'lab2b', 'lab2c'])
@@ -48,12 +47,9 @@ test.each([
 test("a store has two arenas of malloc, unless the operator's environment names another number", () => {
   const arenas = (): string | undefined => storeProgram('reference').env['MALLOC_ARENA_MAX'];
   const { env } = process;
-  try {
-    process.env = {};
-    expect(arenas()).toBe('2');
-    process.env = { MALLOC_ARENA_MAX: '8' };
-    expect(arenas()).toBe('8');
-  } finally {
-    process.env = env;
-  }
+  afterTest(() => (process.env = env));
+  process.env = {};
+  expect(arenas()).toBe('2');
+  process.env = { MALLOC_ARENA_MAX: '8' };
+  expect(arenas()).toBe('8');
 });

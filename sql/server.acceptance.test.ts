@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 
+import { afterTest } from '#harness/testing/fixtures';
 import { TestAuthority } from '#server/grpc/testing/certificates';
 
 import { SqlServer, type SqlServerOptions } from './server';
@@ -10,23 +11,15 @@ import { loginAndQuery } from './testing/login-and-query';
 import { memoryData } from './testing/memory-sql';
 import { type LoginOptions, SqlClient } from './protocol/sql-client';
 
-const servers: SqlServer[] = [];
-const clients: SqlClient[] = [];
-
-afterEach(async () => {
-  for (const client of clients.splice(0)) client.close();
-  await Promise.all(servers.splice(0).map((server) => server.stop()));
-});
-
 async function startServer(options: Partial<SqlServerOptions> = {}): Promise<number> {
   const server = new SqlServer({ ...(await memoryData()), ...options });
-  servers.push(server);
+  afterTest(() => server.stop());
   return server.start({ host: '127.0.0.1', port: 0 });
 }
 
 async function login(port: number, options?: LoginOptions): Promise<SqlClient> {
   const client = await SqlClient.connect(port, options);
-  clients.push(client);
+  afterTest(() => client.close());
   return client;
 }
 
@@ -97,19 +90,16 @@ test('a transaction ends without an effect when its connection ends', async () =
 
 test('with a password, only clients with it log in, and only with TLS if the server has a certificate', async () => {
   const authority = new TestAuthority();
-  try {
-    const port = await startServer({ password: 'secret', identity: authority.security('IP:127.0.0.1').identity! });
-    await expect(login(port, { password: 'secret' })).rejects.toMatchObject({ code: 3159 });
-    await expect(login(port, { password: 'wrong', isEncrypted: true })).rejects.toMatchObject({
-      code: 1045,
-      sqlState: '28000',
-    });
-    await expect(login(port, { isEncrypted: true })).rejects.toMatchObject({ code: 1045 });
-    const client = await login(port, { password: 'secret', isEncrypted: true });
-    expect((await client.query('SELECT 1')).rows).toEqual([['1']]);
-  } finally {
-    authority.remove();
-  }
+  afterTest(() => authority.remove());
+  const port = await startServer({ password: 'secret', identity: authority.security('IP:127.0.0.1').identity! });
+  await expect(login(port, { password: 'secret' })).rejects.toMatchObject({ code: 3159 });
+  await expect(login(port, { password: 'wrong', isEncrypted: true })).rejects.toMatchObject({
+    code: 1045,
+    sqlState: '28000',
+  });
+  await expect(login(port, { isEncrypted: true })).rejects.toMatchObject({ code: 1045 });
+  const client = await login(port, { password: 'secret', isEncrypted: true });
+  expect((await client.query('SELECT 1')).rows).toEqual([['1']]);
 });
 
 test('before the login, a long packet ends the connection', async () => {

@@ -32,8 +32,7 @@ const REQUEST = { context: undefined, cf: 'default', key: bytesOf('k') };
 
 /** Three stores with the service. Store 1 leads, and the key has the value `old`. */
 async function startStores(code: string) {
-  const stores = await SteppedStores.started(3, { profile: 'production' });
-  await stores.elect(1);
+  const stores = await SteppedStores.withLeader(3, { profile: 'production' });
   await stores.put(7, 'k', 'old');
   const LatchedKvService = loadService(code);
   const regions = [1, 2].map((id) => new RegionAccess(stores.store(id)));
@@ -41,8 +40,7 @@ async function startStores(code: string) {
 
   /** Starts a swap on store 1, and holds it between its snapshot and its write. */
   async function startSlowSwap(): Promise<{ winners: Promise<string[]>; resume: () => void }> {
-    let resume!: () => void;
-    const resumed = new Promise<void>((resolve) => (resume = resolve));
+    const { promise: resumed, resolve: resume } = Promise.withResolvers<void>();
     const snapshot = regions[0]!.snapshot.bind(regions[0]);
     jest.spyOn(regions[0]!, 'snapshot').mockImplementationOnce((header) => snapshot(header).finally(() => resumed));
     const winners = swapAll(first!, ['slow']);

@@ -1,25 +1,18 @@
 /** Goal: the debugger's page gets what a test with `typekv/lab` needs, and nothing else. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-
 import { Course } from '#grader/catalogue/course';
 import { RELAY_FILES, writeRelaySolution } from '#grader/lab/testing/relay-lab';
 import { select } from '#grader/run/plan/plan';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { debuggedRun } from './debugged-run';
 import { withFreeRun } from './with-free-run';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-relay-'));
+const folder = folderForFile();
 const course = new Course({ files: RELAY_FILES });
 const runOf = (test: string) => debuggedRun(select({ parts: ['relay'], test }, course), folder);
 
 beforeAll(() => {
   writeRelaySolution(folder);
-});
-
-afterAll(() => {
-  rmSync(folder, { recursive: true });
 });
 
 test('the page gets the solution, the file of the test and its imports, and no hidden test', () => {

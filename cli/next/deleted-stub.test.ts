@@ -1,7 +1,7 @@
-import { existsSync, linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { folderForFile } from '#harness/testing/fixtures';
 import type { Cause } from '#harness/verdict/cause';
 
 import { type DeletedStub, findDeletedStub } from './deleted-stub';
@@ -13,9 +13,8 @@ const STORE = `\n\nexport class Store {${STOP}\n}`;
 const STUB = `${IMPORTS}${GET}${STORE}\n`;
 const NO_GET: Cause = { kind: 'missing export', name: 'get' };
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-deleted-'));
+const home = folderForFile();
 const file = join(home, 'lab1', 'a.ts');
-afterAll(() => rmSync(home, { recursive: true }));
 
 const NO_FILE: Cause = { kind: 'missing file', folder: 'lab1', name: 'a.ts' };
 

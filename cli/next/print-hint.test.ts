@@ -1,9 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-
 import type { TestResult } from '#grader/run/results';
 import { failureView } from '#harness/report/failure-view';
+import { folderForTest } from '#harness/testing/fixtures';
 
 import { printHint } from './print-hint';
 import type { NextTest } from './print-next';
@@ -33,11 +30,10 @@ test('a hint names the command for the next one, with the same solution', () => 
 });
 
 test('the hints of a test are counted until it fails for another reason', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-hints-'));
+  const folder = folderForTest();
   const solution = { name: folder, folder };
   new ShownHints(solution, TEST.id, HINTS).save(2);
   new ShownHints(solution, TEST.id, HINTS).save(1);
   expect(new ShownHints(solution, TEST.id, HINTS).count).toBe(2);
   expect(new ShownHints(solution, TEST.id, ['Why?']).count).toBe(0);
-  rmSync(folder, { recursive: true });
 });

@@ -1,17 +1,16 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+
+import { folderForTest } from '#harness/testing/fixtures';
 
 import { chooseGuidance, saveGuidance } from './guidance';
 
 let project: string;
 
 beforeEach(() => {
-  project = mkdtempSync(join(tmpdir(), 'typekv-guidance-'));
+  project = folderForTest();
   mkdirSync(join(project, '.typekv'));
 });
-
-afterEach(() => rmSync(project, { recursive: true }));
 
 test('a project remembers its choice, and the command line overrides it', () => {
   expect(chooseGuidance(project, undefined)).toBeUndefined();

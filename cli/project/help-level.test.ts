@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { Course } from '#grader/catalogue/course';
 import type { HelpLevel } from '#harness/report/report-data';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { withHelpOfProject } from './help-level';
 
-const project = mkdtempSync(join(tmpdir(), 'typekv-help-'));
-afterAll(() => rmSync(project, { recursive: true }));
+const project = folderForFile();
 
 function level(ofCourse: HelpLevel, help?: string): HelpLevel {
   writeFileSync(join(project, 'package.json'), JSON.stringify({ typekv: { help } }));

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { folderForTest } from '#harness/testing/fixtures';
 
 import { projectFiles, withoutSecondContainer } from './project-files';
 
@@ -44,9 +44,8 @@ test('a project gets a container with a supported Node, unless the student has o
     engines: { node: string };
   };
   expect(engines.node).toMatch(new RegExp(`[=^]${/node:(\d+)-/.exec(image)![1]!}\\.`));
-  const project = mkdtempSync(join(tmpdir(), 'typekv-test-'));
+  const project = folderForTest();
   expect(withoutSecondContainer(files, project).has(path)).toBe(true);
   writeFileSync(join(project, '.devcontainer.json'), '{}');
   expect(withoutSecondContainer(files, project).has(path)).toBe(false);
-  rmSync(project, { recursive: true });
 });

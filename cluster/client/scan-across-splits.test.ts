@@ -23,8 +23,7 @@ async function started(
   beforeCall: (cluster: SteppedStores, call: number) => unknown,
   duringCall: typeof beforeCall = () => undefined,
 ) {
-  const cluster = await SteppedStores.started(3);
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3);
   for (const key of KEYS) await cluster.put(7, key, key);
   let calls = 0;
   const connection: StoreConnection = {

@@ -18,8 +18,7 @@ async function valueOn(
 }
 
 test('a new leader gives no snapshot until it applies an entry of its term, and so all earlier writes', async () => {
-  const cluster = await SteppedStores.started(3, { profile: 'production' });
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3, { profile: 'production' });
   await cluster.put(REGION, 'a', '1');
   expect(await Promise.all([1, 2].map((storeId) => valueOn(cluster, storeId, 'a')))).toEqual([
     bytesOf('1'),

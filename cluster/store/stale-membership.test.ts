@@ -16,8 +16,7 @@ const REGION = 7;
 /** Stores 1 to `size` with a peer each: 11, 12, and so on. Store 1 leads. */
 async function started(size: number): Promise<StoreCluster> {
   const peers = Array.from({ length: size }, (_, i) => ({ id: 11 + i, storeId: 1 + i }));
-  const cluster = await StoreCluster.started(size, { regions: [sampleRegion({ peers })] });
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(size, { regions: [sampleRegion({ peers })] });
   await cluster.put(REGION, 'a', '1');
   for (let i = 0; i < 5; i++) await cluster.tick();
   return cluster;
@@ -123,10 +122,9 @@ test.each([
 );
 
 test('an addition that only the new peer knows to be committed reaches a member with a longer log', async () => {
-  const cluster = await StoreCluster.started(3, {
+  const cluster = await StoreCluster.withLeader(3, {
     regions: [sampleRegion({ peers: [11, 12].map((id) => ({ id, storeId: id - 10 })) })],
   });
-  await cluster.elect(1);
   await cluster.put(REGION, 'a', '1');
   const { region } = cluster.peer(1, REGION)!;
   const index = cluster.peer(1, REGION)!.status().lastIndex + 1;

@@ -5,8 +5,7 @@ import { sampleRegion } from './testing/sample-region';
 
 test('a store that has the address of a lost store creates no peer for the messages to that store', async () => {
   const regions = [sampleRegion({ peers: [{ id: 11, storeId: 1 }] })];
-  const cluster = await SteppedStores.started(2, { regions });
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(2, { regions });
   const sent: RaftMessage[] = [];
   cluster.passes = (message) => sent.push(message) < 0;
   await cluster.add(7, { id: 12, storeId: 2 });

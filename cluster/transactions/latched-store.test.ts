@@ -70,8 +70,7 @@ test('the latches are also released if the snapshot cannot be opened or the batc
 
 test('the response comes after the batch is durable', async () => {
   const { engine } = await started();
-  let finish = (): void => undefined;
-  const written = new Promise<void>((resolve) => (finish = resolve));
+  const { promise: written, resolve: finish } = Promise.withResolvers<void>();
   const store = new LatchedStore(new Latches(), async () => ({ reader: engine.snapshot(), write: () => written }));
   let isAnswered = false;
   const answer = store.update(1n, [a], (transaction) => addRecord(transaction, a)).then(() => (isAnswered = true));

@@ -1,10 +1,8 @@
+import { setImmediate as settle } from 'node:timers/promises';
+
 import { bytesOf } from '#kit/bytes';
 
 import { Latches } from './latches';
-
-function settle(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
-}
 
 /** Requests that acquire latches and hold them until the test releases them. */
 class Requests {

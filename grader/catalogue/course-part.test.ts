@@ -2,13 +2,13 @@
  * Goal: a suite that is not a part of the course runs only if the user names it, and it loads the parts that the
  * solution has finished.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { requiredCoverage } from '#grader/run/coverage';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
+import { folderForFile } from '#harness/testing/fixtures';
 import { COURSE_PARTS, PART_FOLDERS } from '#kit/parts';
 
 import { CATALOGUE } from './catalogue';
@@ -16,8 +16,7 @@ import { EDITION } from './course';
 import { SUITES } from './course-part';
 import type { SimulatedTest } from './graded-test';
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-suite-'));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
+const home = folderForFile();
 
 const production = select({ parts: ['production'] }, EDITION, SUITES);
 const OF_COURSE = [...new Set(COURSE_PARTS.map(({ folder }) => folder))];

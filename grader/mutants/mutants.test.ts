@@ -1,15 +1,14 @@
 /** Goal: no mutant is lost in silence when files of the zoo move. Method: move them in a copy of the zoo. */
-import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, mkdtempSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { SUITE_FOLDERS } from '#grader/catalogue/course-part';
 import { PROJECT_ROOT } from '#grader/root';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { findMutants, mutantsFolder } from './mutants';
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-zoo-'));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = folderForFile();
 
 /** @returns the root of a copy in which one path of `grader/parts/` has moved */
 function zooAfterMove(from: string, to: string): string {

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { folderForTest } from '#harness/testing/fixtures';
 
 import { stubComment } from './stub-comment';
 
@@ -20,12 +20,11 @@ test('every stub of the course has a comment', () => {
 });
 
 test('the comment of another function is not that of a stub whose comment was removed', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-comment-'));
+  const folder = folderForTest();
   const file = join(folder, 'a.ts');
   writeFileSync(
     file,
     '/** One. */\r\nfunction one() {\r\n  work();\r\n}\r\nfunction two(\r\n  x: {},\r\n) {\r\n  stub();\r\n}\r\n',
   );
   expect([3, 8].map((line) => stubComment({ name: '', file, line }))).toEqual(['One.', undefined]);
-  rmSync(folder, { recursive: true });
 });

@@ -1,27 +1,10 @@
-import type { GradeResults, TestResult } from '#grader/run/results';
+import type { GradeResults } from '#grader/run/results';
+import { sampleFailure, sampleResults } from '#grader/run/testing/sample-results';
 
 import { junit } from './junit';
 
 function failing(message: string): GradeResults {
-  const failure = {
-    seed: 1,
-    rule: 'r',
-    message,
-    replay: '',
-    docs: '',
-    references: '',
-    report: null,
-    eventsShrunk: null,
-  };
-  const counts = { points: 1, earned: 0, seedsRun: 1, virtualSeconds: 0, events: 0, traceHash: null, cpuSeconds: 0 };
-  const test: TestResult = { id: 'lab1/x', name: 'x', verdict: 'crash', ...counts, failure };
-  const sums = { earned: 0, possible: 1, wallSeconds: 0, cpuSeconds: 0, cpuBudgetSeconds: null, interrupted: false };
-  return {
-    schema: 1,
-    version: '0.2.0',
-    ...sums,
-    parts: [{ part: 'lab1', earned: 0, possible: 1, assumed: false, tests: [test] }],
-  };
+  return sampleResults({ points: 1, verdict: 'crash', failure: sampleFailure({ message }) });
 }
 
 test.each([

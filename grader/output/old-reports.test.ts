@@ -1,21 +1,20 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import type { PlannedTest } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
+import { folderForTest } from '#harness/testing/fixtures';
 
 import { OldReports } from './old-reports';
 import { REPORT_ENDINGS } from './write-report';
 
 let [project, folder] = ['', ''];
 beforeEach(() => {
-  project = mkdtempSync(join(tmpdir(), 'typekv-reports-'));
+  project = folderForTest();
   folder = join(project, 'reports');
   for (const name of ['reports', 'lab1']) mkdirSync(join(project, name));
 });
-afterEach(() => rmSync(project, { recursive: true }));
 
 const namesOf = (base: string): string[] => REPORT_ENDINGS.map((ending) => base + ending).sort();
 const files = (): string[] => readdirSync(folder).sort();

@@ -2,44 +2,22 @@
  * Goal: a failure of the machine or of TypeKV never appears as lost points in a result file.
  * Method: write the result files for tests with and without a verdict.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import type { GradeResults, TestResult } from '#grader/run/results';
+import type { GradeResults } from '#grader/run/results';
+import { sampleFailure, sampleResults } from '#grader/run/testing/sample-results';
+import { folderForFile } from '#harness/testing/fixtures';
 import type { Verdict } from '#harness/verdict/verdict';
 
 import { gradescope, writeResults } from './write-results';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-results-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderForFile();
 const file = join(folder, 'results.json');
 
 function resultsWith(verdict: Verdict, interrupted = false, rule = 'r'): GradeResults {
-  const about = {
-    seed: 1,
-    rule,
-    message: 'm',
-    replay: '',
-    docs: 'docs/lab1.md#requests',
-    references: '',
-    report: null,
-    eventsShrunk: null,
-  };
-  const counts = { seedsRun: 1, virtualSeconds: 0, events: 0, traceHash: null, cpuSeconds: 0 };
-  const test: TestResult = { id: 'lab1/x', name: 'x', points: 3, earned: 0, verdict, ...counts, failure: about };
-  const sums = { earned: 0, possible: 3 };
-  const parts = [{ part: 'lab1', ...sums, assumed: false, tests: [test] }];
-  return {
-    schema: 1,
-    version: '0.2.0',
-    ...sums,
-    wallSeconds: 1,
-    cpuSeconds: 0,
-    cpuBudgetSeconds: null,
-    interrupted,
-    parts,
-  };
+  const failure = sampleFailure({ rule, docs: 'docs/lab1.md#requests' });
+  return { ...sampleResults({ points: 3, verdict, failure }), interrupted };
 }
 
 test('Gradescope gets the lost points', () => {

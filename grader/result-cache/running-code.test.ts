@@ -1,8 +1,8 @@
-import { linkSync, mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { linkSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { folderForTest } from '#harness/testing/fixtures';
 import { writeFiles } from '#server/system/files';
 
 import { REPLACED, RunningCode } from './running-code';
@@ -29,7 +29,7 @@ function write(name: string, text: string): void {
 }
 
 beforeEach(async () => {
-  project = realpathSync(mkdtempSync(join(tmpdir(), 'typekv-running-')));
+  project = folderForTest();
   root = join(project, 'first');
   mkdirSync(join(project, 'node_modules'));
   install(root);
@@ -37,7 +37,6 @@ beforeEach(async () => {
   // The clock of a file system is coarse.
   await sleep(20);
 });
-afterEach(() => rmSync(project, { recursive: true }));
 
 test('a new package with the same code is a replacement', () => {
   renameSync(root, `${root}-away`);

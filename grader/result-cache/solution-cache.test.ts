@@ -1,15 +1,14 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { cacheFolder } from '#grader/cache-folder';
 import type { Solution } from '#grader/run/plan/solution';
 import { damagedCopies } from '#harness/testing/damaged-copies';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { SolutionCache, removeOldest } from './solution-cache';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-solution-cache-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = folderForFile();
 
 test('of too many files, the oldest are removed, and no others', () => {
   const names = ['c', 'a', 'b'].map((letter) => `${letter.repeat(16)}.json`);

@@ -6,6 +6,7 @@ import { appendFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
+import { afterTest } from '#harness/testing/fixtures';
 
 import { GIVEN_FILES, type InventedCourse, OTHER_FILES, inventCourse, planOf } from './testing/invented-course';
 import { typekvState } from './files-state';
@@ -112,15 +113,12 @@ test('two machines agree on the fingerprint of TypeKV, even if npm has installed
 test('if a file of TypeKV was written after this process started, there is no key: the old code may be loaded', () => {
   const keyOf = (): string | undefined => new InputFiles(course.folders, EDITION).of(planOf('lab1'))?.key;
   const started = performance.timeOrigin;
-  try {
-    // Fake the process's start time, so that the test passes even if a file is saved while it runs.
-    Object.defineProperty(performance, 'timeOrigin', { value: Infinity, configurable: true });
-    expect(keyOf()).toBeDefined();
-    Object.defineProperty(performance, 'timeOrigin', { value: 0, configurable: true });
-    expect(keyOf()).toBeUndefined();
-  } finally {
-    Object.defineProperty(performance, 'timeOrigin', { value: started, configurable: true });
-  }
+  afterTest(() => Object.defineProperty(performance, 'timeOrigin', { value: started, configurable: true }));
+  // Fake the process's start time, so that the test passes even if a file is saved while it runs.
+  Object.defineProperty(performance, 'timeOrigin', { value: Infinity, configurable: true });
+  expect(keyOf()).toBeDefined();
+  Object.defineProperty(performance, 'timeOrigin', { value: 0, configurable: true });
+  expect(keyOf()).toBeUndefined();
 });
 
 test('with an earlier state, files are read only after a write', () => {

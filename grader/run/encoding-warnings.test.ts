@@ -1,15 +1,14 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import pc from 'picocolors';
 
 import { printFindings } from '#grader/output/print-results';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { encodingWarnings } from './encoding-warnings';
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-encodings-'));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = folderForFile();
 
 test('a grade names each source file and helper whose characters are lost, with the line', () => {
   mkdirSync(join(home, 'lab1'));

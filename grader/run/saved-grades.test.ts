@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs';
 
 import { breakReference } from '#grader/run/testing/broken-solution';
+import { sampleResults } from '#grader/run/testing/sample-results';
 
 import type { GradeResults, TestResult } from './results';
 import { SavedGrades } from './saved-grades';
@@ -14,30 +15,7 @@ function saved(...assumed: readonly string[]): SavedGrades {
 }
 
 function results(earned: number, verdict: TestResult['verdict'] = 'pass'): GradeResults {
-  const test = {
-    id: 'lab2aa/votes',
-    name: '',
-    points: 9,
-    earned,
-    verdict,
-    seedsRun: 1,
-    virtualSeconds: 0,
-    events: 0,
-    traceHash: null,
-    cpuSeconds: 0,
-  };
-  const part = { part: 'lab2aa', earned, possible: 9, assumed: false, tests: [test] };
-  return {
-    schema: 1,
-    version: '0.2.0',
-    earned,
-    possible: 9,
-    wallSeconds: 0,
-    cpuSeconds: 0,
-    cpuBudgetSeconds: 0,
-    interrupted: false,
-    parts: [part],
-  };
+  return sampleResults({ id: 'lab2aa/votes', points: 9, earned, verdict });
 }
 
 test('the best grade counts, whatever has changed since; a grade with assumed parts is another one', () => {

@@ -4,18 +4,17 @@
  */
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { cacheFolder } from '#grader/cache-folder';
 import { EDITION } from '#grader/catalogue/course';
+import { folderForFile } from '#harness/testing/fixtures';
 import { PARTS } from '#kit/parts';
 
 import { findSolution, foldersFor } from './plan/solution';
 import { startTypeCheck } from './type-check';
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-types-'));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = folderForFile();
 
 const MAIN = `import { one } from './names';
 import { two } from './names.js';

@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { folderForFile } from '#harness/testing/fixtures';
 import { type PrintedFrame, parseStackFrame } from '#harness/trace/stack-frame';
 import type { CauseKind } from '#harness/verdict/cause';
 import type { Failure } from '#harness/verdict/verdict';
@@ -49,10 +49,9 @@ export function repeat(): void {
 }
 `;
 
-const root = mkdtempSync(join(tmpdir(), 'typekv-source-'));
+const root = folderForFile();
 const file = join(root, 'raw-api.ts');
 writeFileSync(file, SOURCE);
-afterAll(() => rmSync(root, { recursive: true }));
 
 /** The frame of the call of `write` in a line of the source. */
 function frameOf(line: number): string {

@@ -1,4 +1,5 @@
 import { breakReference } from '#grader/run/testing/broken-solution';
+import { afterTest } from '#harness/testing/fixtures';
 
 import { isMisspelled, misspelling } from './similar-name';
 
@@ -20,13 +21,10 @@ test('the misspelled name of a function or a method is found with its line', () 
     'standalone-storage.ts': (text) => text.replace('async start()', 'async strat()'),
   });
   const find = (called: string) => misspelling(called, [`${solution.folder}/lab1`], { isOwnCall: false })?.advice;
-  try {
-    expect(find('rawGet')).toMatch(/^Did you mean rawGet instead of rawGett \(.*raw-api\.ts:\d+\)\?$/);
-    expect(find('start')).toMatch(/instead of strat \(.*standalone-storage\.ts:\d+\)\?$/);
-    expect(find('rawDelete')).toBeUndefined();
-  } finally {
-    solution.discard();
-  }
+  afterTest(() => solution.discard());
+  expect(find('rawGet')).toMatch(/^Did you mean rawGet instead of rawGett \(.*raw-api\.ts:\d+\)\?$/);
+  expect(find('start')).toMatch(/instead of strat \(.*standalone-storage\.ts:\d+\)\?$/);
+  expect(find('rawDelete')).toBeUndefined();
 });
 
 test.each([
@@ -48,11 +46,8 @@ test.each([
   'if the solution calls its own code and misspells %s, the advice names the right word',
   (_, called, edit, of, advice) => {
     const solution = breakReference({ 'standalone-storage.ts': edit });
-    try {
-      const found = misspelling(called, [`${solution.folder}/lab1`], { isOwnCall: true });
-      expect(found).toEqual({ of, advice: expect.stringMatching(advice) });
-    } finally {
-      solution.discard();
-    }
+    afterTest(() => solution.discard());
+    const found = misspelling(called, [`${solution.folder}/lab1`], { isOwnCall: true });
+    expect(found).toEqual({ of, advice: expect.stringMatching(advice) });
   },
 );

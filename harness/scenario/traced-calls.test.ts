@@ -25,14 +25,13 @@ class Counter {
   }
 }
 
+function simulationWith(trace: Trace): Simulation {
+  return new Simulation({ choices: new SeededChoices(1, 'traced calls'), trace, maxEvents: 1, maxMilliseconds: 1 });
+}
+
 function traced(keepEvents: boolean): { counter: Counter; trace: Trace } {
   const trace = new Trace({ keepEvents });
-  const simulation = new Simulation({
-    choices: new SeededChoices(1, 'traced calls'),
-    trace,
-    maxEvents: 1,
-    maxMilliseconds: 1,
-  });
+  const simulation = simulationWith(trace);
   const texts = {
     add: { call: (amount: number) => `add ${amount}`, result: (value: number) => `returns ${value}` },
     later: { call: () => 'later', result: (value: number) => `completes with ${value}` },
@@ -68,12 +67,7 @@ test('the hash of a trace does not depend on whether calls are recorded', () => 
 
 test('a refused call is recorded with the code of its error', () => {
   const trace = new Trace({ keepEvents: true });
-  const simulation = new Simulation({
-    choices: new SeededChoices(1, 'refused call'),
-    trace,
-    maxEvents: 1,
-    maxMilliseconds: 1,
-  });
+  const simulation = simulationWith(trace);
   const refuse = (): never => {
     throw new TypeKVError('NotLeader', 'node 2 leads');
   };
@@ -83,12 +77,7 @@ test('a refused call is recorded with the code of its error', () => {
 
 test('the calls of a frozen module are traced', () => {
   const trace = new Trace({ keepEvents: true });
-  const simulation = new Simulation({
-    choices: new SeededChoices(1, 'frozen'),
-    trace,
-    maxEvents: 1,
-    maxMilliseconds: 1,
-  });
+  const simulation = simulationWith(trace);
   const module = Object.freeze({ one: () => 1 });
   expect(tracedCalls(module, { one: { call: () => 'one' } }, { simulation, actor: 'module' }).one()).toBe(1);
   expect(trace.events()).toMatchObject([{ kind: 'call', data: { what: 'one' } }]);

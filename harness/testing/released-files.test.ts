@@ -2,14 +2,15 @@
  * Goal: an archive gives back the files that were recorded. Method: read the recorded releases, and add and restore
  * small releases in a temporary folder.
  */
-import { chmodSync, mkdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { chmodSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { createSync } from 'tar';
 
-import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { makeTemporaryFolder } from '#server/system/files';
 import { treeFiles } from '#server/system/list-files';
 
+import { folderForTest, writeBelow } from './fixtures';
 import { RELEASED_FILES, ReleasedFiles } from './released-files';
 
 test('the archive of every release opens, and has files', () => {
@@ -27,10 +28,7 @@ describe('a new release', () => {
 
   function add(release: string, texts: Texts): void {
     const source = makeTemporaryFolder('source-', home);
-    for (const [path, text] of Object.entries(texts)) {
-      mkdirSync(dirname(join(source, path)), { recursive: true });
-      writeFileSync(join(source, path), text);
-    }
+    writeBelow(source, texts);
     files.add(release, source);
   }
 
@@ -41,12 +39,11 @@ describe('a new release', () => {
   }
 
   beforeEach(() => {
-    home = makeTemporaryFolder('typekv-test-');
+    home = folderForTest();
     files = new ReleasedFiles(makeTemporaryFolder('releases-', home));
     add('1.0.0', OLD);
     add('2.0.0', NEW);
   });
-  afterEach(() => discardFiles(home));
 
   test('keeps binary, empty and executable files, and those with odd names', () => {
     const source = makeTemporaryFolder('source-', home);

@@ -1,23 +1,20 @@
-import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+
+import { folderForTest, writeBelow } from '#harness/testing/fixtures';
 
 import { cachedBundles } from './cached-bundles';
 
 let root: string;
 beforeEach(() => {
-  root = realpathSync(mkdtempSync(join(tmpdir(), 'typekv-bundles-')));
+  root = folderForTest();
   write('src/a.ts', "import './of-a';");
   write('src/of-a.ts', 'console.log("one");');
   write('src/b.ts', 'console.log("b");');
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
-function write(name: string, text: string): void {
-  mkdirSync(dirname(join(root, name)), { recursive: true });
-  writeFileSync(join(root, name), text);
-}
+const write = (name: string, text: string): void => writeBelow(root, { [name]: text });
 
 /** @returns the code of the program `a` */
 async function build(replaced: Record<string, string> = {}, meanwhile?: () => void): Promise<string> {

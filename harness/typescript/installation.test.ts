@@ -1,20 +1,16 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
+import { folderForTest, writeBelow } from '#harness/testing/fixtures';
 import { checkBuild, checkPackages, howToReinstall } from '#harness/typescript/installation';
 import { moduleTypeProblem } from '#harness/typescript/module-type';
 import { pendingInstall } from '#harness/typescript/pending-install';
 import { findProject, isInstalled } from '#harness/typescript/project';
 
 let folder: string;
-beforeEach(() => void (folder = realpathSync.native(mkdtempSync(join(tmpdir(), 'typekv-test-')))));
-afterEach(() => rmSync(folder, { recursive: true }));
+beforeEach(() => void (folder = folderForTest()));
 
-function write(path: string, text: string): void {
-  mkdirSync(dirname(join(folder, path)), { recursive: true });
-  writeFileSync(join(folder, path), text);
-}
+const write = (path: string, text: string): void => writeBelow(folder, { [path]: text });
 
 function link(path: string, target: string): void {
   mkdirSync(dirname(join(folder, path)), { recursive: true });

@@ -1,16 +1,15 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 
-import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { type FeedSource, PositionFile } from './position-file';
 
-const folder = makeTemporaryFolder('typekv-position-');
+const folder = folderForFile();
 
 const SOURCE = { cluster: '0123456789abcdef', prefix: '' };
 
 afterEach(() => jest.restoreAllMocks());
-afterAll(() => discardFiles(folder));
 
 test('a position is synced before it replaces the old one, and its folder afterwards', () => {
   const file = new PositionFile(join(folder, 'position'), SOURCE);

@@ -1,20 +1,10 @@
 import type { PeerInspection } from '#server/store-process/store-inspection';
+import { samplePeer } from '#server/store-process/testing/sample-peer';
 
 import { RegionNews } from './region-news';
 
 function region(regionId: number, term: number, stores: readonly number[] = [1, 2, 3]): PeerInspection {
-  return {
-    regionId,
-    startKey: '',
-    endKey: '',
-    version: 1,
-    confVer: 1,
-    term,
-    stores,
-    leads: true,
-    pending: [],
-    lag: [],
-  };
+  return samplePeer({ regionId, term, stores });
 }
 
 test('one region that does not change is no news; splits and moves are one line, and are not repeated', () => {

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { folderForTest } from '#harness/testing/fixtures';
 import { MemEngine } from '#kit/engines/mem-engine';
 import type { DiskEngine } from '#server/engines/disk-engine';
 import { type EngineName, recordFormat } from '#server/leveldb/files/format-file';
@@ -11,8 +11,7 @@ import { EngineWorkload } from './engine-workload';
 
 let directory: string;
 
-beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'typekv-engine-code-'))));
-afterEach(() => rmSync(directory, { recursive: true }));
+beforeEach(() => void (directory = folderForTest()));
 
 function storesWith(...engines: EngineName[]): void {
   engines.forEach((engine, i) => {

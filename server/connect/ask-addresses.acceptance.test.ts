@@ -59,10 +59,8 @@ async function serve(identity: string | undefined, options: StoreOptions = {}) {
 /** An address that is silent until `open` is called, and then leads to `target`. */
 async function paused(target: string): Promise<{ address: string; open: () => void; retried: Promise<void> }> {
   const sockets: Socket[] = [];
-  let open!: () => void;
-  const opened = new Promise<void>((resolve) => (open = resolve));
-  let retry!: () => void;
-  const retried = new Promise<void>((resolve) => (retry = resolve));
+  const { promise: opened, resolve: open } = Promise.withResolvers<void>();
+  const { promise: retried, resolve: retry } = Promise.withResolvers<void>();
   const server = createServer((socket) => {
     // The first attempt of `connect` makes two connections.
     if (sockets.length === 2) retry();

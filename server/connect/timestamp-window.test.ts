@@ -5,8 +5,7 @@ import { TimestampWindow } from './timestamp-window';
 
 test('while the scheduler does not answer, further calls wait, and then share one request', async () => {
   const counts: number[] = [];
-  let answer = (): void => undefined;
-  const answered = new Promise<void>((resolve) => (answer = resolve));
+  const { promise: answered, resolve: answer } = Promise.withResolvers<void>();
   const requests = new TimestampRequests(async (count) => {
     const physicalMs = counts.push(count);
     await answered;

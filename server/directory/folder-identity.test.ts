@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UPGRADED } from '#cluster/cluster-identity';
+import { folderForTest } from '#harness/testing/fixtures';
 import type { ClusterFile } from './cluster-record';
 import { claimFolders, identityOfDirectory, markFolder } from './folder-identity';
 
@@ -11,8 +11,7 @@ const RELEASED: ClusterFile = { addresses: new Map([1, 2, 3].map((id) => [id, `h
 const SCHEDULER = { founders: [1, 2, 3], initialized: new Set<number>(), replicas: 3 };
 
 let directory: string;
-beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'typekv-identity-'))));
-afterEach(() => rmSync(directory, { recursive: true }));
+beforeEach(() => (directory = folderForTest()));
 
 /** A folder with data. Without `cluster`, it is that of an earlier release. */
 function folder(storeId: number, cluster?: string, kind = 'store'): string {

@@ -1,7 +1,7 @@
-import fs, { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import fs, { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { afterTest, folderForTest } from '#harness/testing/fixtures';
 import { bytesOf } from '#kit/bytes';
 
 import { DirectoryFiles } from './directory-files';
@@ -10,13 +10,9 @@ let directory: string;
 let files: DirectoryFiles;
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'typekv-files-'));
+  directory = folderForTest();
   files = new DirectoryFiles(directory);
-});
-
-afterEach(async () => {
-  await files.close();
-  rmSync(directory, { recursive: true });
+  afterTest(() => files.close());
 });
 
 async function fileWith(name: string, text: string): Promise<void> {

@@ -1,7 +1,7 @@
-import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { folderForFile } from '#harness/testing/fixtures';
 import type { Engine } from '#kit/engine';
 import type { CheckedEngine } from '#kit/engines/checked-engine';
 import { describeEngine } from '#kit/engines/conformance';
@@ -10,11 +10,9 @@ import { createEngine } from '#labs/lab7a/engine';
 import { type DiskEngine, LEVEL_DB } from './disk-engine';
 import { labEngine } from './lab-engine';
 
-const root = mkdtempSync(join(tmpdir(), 'typekv-lab-engine-'));
+const root = folderForFile();
 let folders = 0;
 const newFolder = (): string => join(root, String(folders++));
-
-afterAll(() => rmSync(root, { recursive: true }));
 
 /** With so little memory, the conformance suite reaches flushes and compactions. */
 const OWN = labEngine('lab7a', createEngine, 16 * 1024);

@@ -40,8 +40,7 @@ test.each([
   ['on the stream', 1],
   ['as a call of its own', 2 * MIB],
 ])('the caller of a request %s leaves at its deadline', async (_, bytes) => {
-  let left = (): void => undefined;
-  const leaving = new Promise<void>((resolve) => (left = resolve));
+  const { promise: leaving, resolve: left } = Promise.withResolvers<void>();
   const rawPut = (_request: RawPutRequest, caller?: Caller) => {
     caller!.onLeave(left);
     return leaving.then(() => RawPutResponse.create());

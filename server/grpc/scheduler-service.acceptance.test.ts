@@ -57,8 +57,7 @@ test('a request is answered, also by methods whose generated names differ from t
 
 test('each request of a stream is answered, in the order of the requests, before the stream ends', async () => {
   const scheduler = await startedScheduler();
-  let lastArrived = (): void => undefined;
-  const lastArrival = new Promise<void>((resolve) => (lastArrived = resolve));
+  const { promise: lastArrival, resolve: lastArrived } = Promise.withResolvers<void>();
   const tso = async (request: TsoRequest): Promise<TsoResponse> => {
     if (request.count === 2) lastArrived();
     if (request.count === 3) await lastArrival;
@@ -90,8 +89,7 @@ test('a handler that fails ends its stream with a status, and the server continu
 test('a client that ends its stream before the answer does no harm', async () => {
   const scheduler = await startedScheduler();
   let answer = (): void => undefined;
-  let arrived = (): void => undefined;
-  const arrival = new Promise<void>((resolve) => (arrived = resolve));
+  const { promise: arrival, resolve: arrived } = Promise.withResolvers<void>();
   const tso = async (request: TsoRequest): Promise<TsoResponse> => {
     arrived();
     await new Promise<void>((resolve) => (answer = resolve));

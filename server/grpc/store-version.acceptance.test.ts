@@ -2,13 +2,10 @@
  * Goal: a store that is older than 0.12.0 is refused by name, and one of 0.12.0 is not. Method: servers that name no
  * version and cannot meet, as the stores of those releases, and the real services of a new store.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-
 import { ClusterIdentity, UPGRADED } from '#cluster/cluster-identity';
 import { StoreDirectory } from '#cluster/members/store-directory';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
+import { afterTest, folderForTest } from '#harness/testing/fixtures';
 import { RawPutRequest, RawPutResponse } from '#kit/wire/kvrpc';
 import { StoreState } from '#kit/wire/meta';
 import { RaftMessage } from '#kit/wire/raft-server';
@@ -30,13 +27,9 @@ const REFUSAL = /older than TypeKV 0\.12\.0.*Stop all machines.*one version at a
 const INSPECTIONS = { '0.11.0': { storeId: 1, heard: [] }, '0.12.0': { storeId: 1, heard: [], settings: {} } };
 
 let arrived: string[];
-let cleanups: (() => unknown)[];
 let cluster: ClusterIdentity;
 
-beforeEach(() => void ([arrived, cleanups, cluster] = [[], [], new ClusterIdentity(UPGRADED)]));
-afterEach(async () => {
-  for (const cleanup of cleanups.reverse()) await cleanup();
-});
+beforeEach(() => void ([arrived, cluster] = [[], new ClusterIdentity(UPGRADED)]));
 
 async function serve(options: Partial<StoreServerOptions>, more: Partial<StoreHandlers> = {}): Promise<string> {
   const rawPut = async (): Promise<RawPutResponse> => {
@@ -45,7 +38,7 @@ async function serve(options: Partial<StoreServerOptions>, more: Partial<StoreHa
   };
   const handlers = { calls: { rawPut }, receive: () => void arrived.push('raft'), ...more };
   const server = await startStoreServer({ listen: '127.0.0.1:0', ...options, handlers });
-  cleanups.push(() => server.stop());
+  afterTest(() => server.stop());
   return server.address;
 }
 
@@ -54,7 +47,7 @@ const serveRelease = (release: keyof typeof INSPECTIONS): Promise<string> =>
 
 /** The meetings of store 2. */
 async function meetingsWith(address: string): Promise<GrpcMeetings> {
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-version-'));
+  const folder = folderForTest();
   const stores = new StoreDirectory(new Map([[1, address]]));
   const self = { storeId: 2, address: '127.0.0.1:1' };
   const failed = (error: unknown): void => void arrived.push(String(error));
@@ -66,7 +59,7 @@ async function meetingsWith(address: string): Promise<GrpcMeetings> {
     cluster,
     failed,
   });
-  cleanups.push(() => members.stop().then(() => rmSync(folder, { recursive: true })));
+  afterTest(() => members.stop());
   await members.meetings.begin();
   return members;
 }
@@ -83,7 +76,7 @@ async function sendFrom(release: keyof typeof INSPECTIONS): Promise<(string | un
   const receiver = await serve({}, { receive, admit: (storeId, run) => meetings.admit(storeId, run) });
   const sender = { storeId: 1, address };
   const transport = new GrpcTransport(new Map([[2, receiver]]), { sender, lost: (_, reason) => resolve(reason) });
-  cleanups.push(() => transport.close());
+  afterTest(() => transport.close());
   transport.send(MESSAGE);
   const ofStream = await ended;
   async function* chunks(): AsyncIterable<Uint8Array> {
@@ -95,7 +88,7 @@ async function sendFrom(release: keyof typeof INSPECTIONS): Promise<(string | un
 
 function connect(address: string): GrpcConnection {
   const connection = new GrpcConnection(new Map([[1, address]]), undefined, cluster);
-  cleanups.push(() => connection.close());
+  afterTest(() => connection.close());
   return connection;
 }
 

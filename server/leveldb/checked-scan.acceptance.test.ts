@@ -3,11 +3,12 @@
  * behind that table. Method: rename a table that LevelDB has not opened yet, and compare all reads with a model.
  */
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { ClassicLevel } from 'classic-level';
+
+import { afterTest, folderForTest } from '#harness/testing/fixtures';
 
 import type { Database, LevelEntries, LevelRange } from './level-database';
 import { LevelSnapshot } from './level-snapshot';
@@ -22,15 +23,11 @@ let database: Database;
 let model: Map<number, string>;
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'typekv-scan-'));
+  directory = folderForTest();
   model = new Map();
   await open();
-});
-
-afterEach(async () => {
-  jest.restoreAllMocks();
-  await database.close();
-  rmSync(directory, { recursive: true });
+  afterTest(() => database.close());
+  afterTest(() => jest.restoreAllMocks());
 });
 
 async function open(): Promise<void> {

@@ -1,12 +1,12 @@
 /** Tests the files, errors and options of LevelDB. The contract of Engine is tested in engines.test. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { ClassicLevel } from 'classic-level';
 
+import { folderForTest } from '#harness/testing/fixtures';
 import { bytesOf } from '#kit/bytes';
 import { contents, NO_SYNC, put, scan, SYNC } from '#kit/engines/conformance/engine-helpers';
 
@@ -14,14 +14,8 @@ import { LevelEngine } from './level-engine';
 
 let directory: string;
 
-beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'typekv-level-'));
-});
-
-afterEach(async () => {
-  jest.restoreAllMocks();
-  await rm(directory, { recursive: true });
-});
+beforeEach(() => void (directory = folderForTest()));
+afterEach(() => jest.restoreAllMocks());
 
 async function opened(): Promise<LevelEngine> {
   const engine = new LevelEngine({ directory });

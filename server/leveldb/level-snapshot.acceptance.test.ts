@@ -1,12 +1,10 @@
 /** Goal: a snapshot that stays open during many writes reads its own state, and does not harm other readers. */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 
 import { ClassicLevel } from 'classic-level';
 
+import { afterTest, folderForTest } from '#harness/testing/fixtures';
 import { bytesOf } from '#kit/bytes';
 import type { EngineIterator, EngineSnapshot, IteratorRange } from '#kit/engine';
 import { NO_SYNC, put as putText, remove } from '#kit/engines/conformance/engine-helpers';
@@ -17,15 +15,11 @@ let directory: string;
 let engine: LevelEngine;
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'typekv-snapshot-'));
+  directory = folderForTest();
   engine = new LevelEngine({ directory });
   await engine.open();
-});
-
-afterEach(async () => {
-  jest.restoreAllMocks();
-  await engine.close();
-  rmSync(directory, { recursive: true });
+  afterTest(() => engine.close());
+  afterTest(() => jest.restoreAllMocks());
 });
 
 /** Writes a value that cannot be compressed, and whose first byte is `version`. */

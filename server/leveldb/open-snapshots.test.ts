@@ -1,9 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-
 import { ClassicLevel } from 'classic-level';
 
+import { afterTest, folderForTest } from '#harness/testing/fixtures';
 import { bytesOf } from '#kit/bytes';
 import { encodeColumnFamilyKey } from '#kit/codec/column-family-key';
 
@@ -16,14 +13,9 @@ const VALUE = Uint8Array.of(1);
 let database: Database;
 
 beforeEach(async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'typekv-snapshots-'));
-  database = new ClassicLevel(directory, { keyEncoding: 'view', valueEncoding: 'view' });
+  database = new ClassicLevel(folderForTest(), { keyEncoding: 'view', valueEncoding: 'view' });
+  afterTest(() => database.close());
   await database.put(KEY, VALUE);
-});
-
-afterEach(async () => {
-  await database.close();
-  rmSync(database.location, { recursive: true });
 });
 
 test('after a small write, compactions keep no version for an open snapshot, and it reads the same', async () => {

@@ -1,11 +1,11 @@
 /** Goal: a store neither caches nor sends the old values behind a table that LevelDB cannot open. */
-import { mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { TableEngine } from '#cluster/production/table-engine';
 import { openSnapshot } from '#cluster/store/snapshots/open-snapshot';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
+import { afterTest, folderForTest } from '#harness/testing/fixtures';
 import { bytesOf } from '#kit/bytes';
 import type { WriteBatch } from '#kit/engine';
 import { NO_SYNC, put } from '#kit/engines/conformance/engine-helpers';
@@ -29,7 +29,7 @@ async function writeAndClose(batch: WriteBatch): Promise<void> {
 }
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'typekv-unreadable-'));
+  directory = folderForTest();
   const applied = putApplyState(7, { appliedIndex: 5, truncatedIndex: 5, truncatedTerm: 2 });
   await writeAndClose([putRegion(sampleRegion()), applied, ...KEYS.map((key) => put(key, 'old'))]);
   await writeAndClose(KEYS.map((key) => put(key, 'new')));
@@ -37,15 +37,11 @@ beforeEach(async () => {
   await writeAndClose([]);
   engine = new TableEngine(new LevelEngine({ directory }));
   await engine.open();
+  afterTest(() => engine.close());
   const tables = readdirSync(directory).filter((name) => name.endsWith('.ldb'));
   const newest = join(directory, tables.sort().at(-1)!);
   renameSync(newest, `${newest}.hidden`);
   restoreTable = () => renameSync(`${newest}.hidden`, newest);
-});
-
-afterEach(async () => {
-  await engine.close();
-  rmSync(directory, { recursive: true });
 });
 
 test.each([false, true])(

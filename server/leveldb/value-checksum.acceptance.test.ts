@@ -3,10 +3,10 @@
  * each way that the engine has.
  */
 import { createHash } from 'node:crypto';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { afterTest, folderForTest } from '#harness/testing/fixtures';
 import { bytesOf } from '#kit/bytes';
 import type { EngineSnapshot, KeyValue } from '#kit/engine';
 import { put, remove, SYNC } from '#kit/engines/conformance/engine-helpers';
@@ -22,13 +22,9 @@ let directory: string;
 let engine: LevelEngine | undefined;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'typekv-checksum-'));
+  folder = folderForTest();
   directory = join(folder, 'store');
-});
-
-afterEach(async () => {
-  await engine?.close();
-  rmSync(folder, { recursive: true });
+  afterTest(() => engine?.close());
 });
 
 async function reopen(options: Partial<LevelEngineOptions> = {}): Promise<LevelEngine> {

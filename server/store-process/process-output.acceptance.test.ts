@@ -3,12 +3,11 @@
  * or closed readers and to full disks.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-output-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+import { folderForFile } from '#harness/testing/fixtures';
+
+const folder = folderForFile();
 
 const BYTES = 1_000_000;
 

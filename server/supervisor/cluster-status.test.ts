@@ -2,21 +2,10 @@ import { StoreState } from '#kit/wire/meta';
 import { clusterStatus, type KnownStore } from './cluster-status';
 import type { PeerInspection, SchedulerInspection } from '#server/store-process/store-inspection';
 import { MetricsCollector } from '#server/store-process/store-metrics';
+import { samplePeer } from '#server/store-process/testing/sample-peer';
 
 function peer(changes: Partial<PeerInspection>): PeerInspection {
-  return {
-    regionId: 1,
-    startKey: '',
-    endKey: '',
-    version: 1,
-    confVer: 1,
-    term: 5,
-    stores: [1, 2, 3],
-    leads: false,
-    pending: [],
-    lag: [],
-    ...changes,
-  };
+  return samplePeer({ leads: false, ...changes });
 }
 
 function store(id: number, peers: readonly PeerInspection[], scheduler?: SchedulerInspection): KnownStore {

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, request, type RequestOptions } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { afterTest, folderForTest } from '#harness/testing/fixtures';
 import { ClusterError } from '#server/system/cluster-error';
 import { callCluster } from './control-client';
 import { readControlFile, writeControlFile } from '#server/directory/control-file';
@@ -15,7 +15,7 @@ let directory: string;
 let server: ControlServer;
 
 beforeEach(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'typekv-control-'));
+  directory = folderForTest();
   // A stale control file, as a killed cluster leaves behind, and readable by everyone.
   writeFileSync(join(directory, 'control.json'), '{}', { mode: 0o644 });
   server = await startControlServer(directory, {
@@ -28,11 +28,7 @@ beforeEach(async () => {
     },
     files: { '/': () => ({ type: 'text/html', content: '<p>page</p>' }) },
   });
-});
-
-afterEach(async () => {
-  await server.close();
-  rmSync(directory, { recursive: true });
+  afterTest(() => server.close());
 });
 
 function answerTo(options: RequestOptions): Promise<IncomingMessage> {

@@ -1,10 +1,7 @@
 /** Goal: a machine can join a cluster that has just started. Method: a fake scheduler on loopback. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-
 import { ClusterIdentity } from '#cluster/cluster-identity';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
+import { afterTest, folderForTest } from '#harness/testing/fixtures';
 import * as wire from '#kit/wire/scheduler';
 import { readClusterFile } from '#server/directory/cluster-file';
 import { startStoreServer } from '#server/grpc/serve/serve';
@@ -13,7 +10,7 @@ import { freePorts } from './free-ports';
 import { joinCluster } from './join-cluster';
 
 test('a join waits until the first store has registered with the scheduler', async () => {
-  const directory = mkdtempSync(join(tmpdir(), 'typekv-join-'));
+  const directory = folderForTest();
   const port = await freePorts(2);
   const stores = [{ id: 1, address: `127.0.0.1:${port}` }];
   let lists = 0;
@@ -32,11 +29,7 @@ test('a join waits until the first store has registered with the scheduler', asy
       scheduler: scheduler as Partial<SchedulerCalls> as SchedulerCalls,
     },
   });
-  try {
-    await joinCluster(server.address, { directory, basePort: port + 1 });
-    expect(readClusterFile(directory)?.scheduler?.founders).toEqual([1]);
-  } finally {
-    await server.stop();
-    rmSync(directory, { recursive: true });
-  }
+  afterTest(() => server.stop());
+  await joinCluster(server.address, { directory, basePort: port + 1 });
+  expect(readClusterFile(directory)?.scheduler?.founders).toEqual([1]);
 });

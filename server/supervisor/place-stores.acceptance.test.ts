@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { afterTest } from '#harness/testing/fixtures';
 import { TestAuthority } from '#server/grpc/testing/certificates';
 import { readClusterFile, writeClusterFile } from '#server/directory/cluster-file';
 import type { ClusterFile } from '#server/directory/cluster-record';
@@ -72,13 +73,10 @@ test.each([
 
 test('a clock that is years behind is named as a possible cause', () => {
   const now = jest.spyOn(Date, 'now').mockReturnValue(Date.parse('2001-01-01'));
-  try {
-    expect(() => place({ listen: '10.0.0.1', security })).toThrow(
-      /is not valid yet: .* the clock of this machine says 2001-01-01/,
-    );
-  } finally {
-    now.mockRestore();
-  }
+  afterTest(() => now.mockRestore());
+  expect(() => place({ listen: '10.0.0.1', security })).toThrow(
+    /is not valid yet: .* the clock of this machine says 2001-01-01/,
+  );
 });
 
 test('a directory whose stores have left the cluster does not start; the message says how to continue', () => {

@@ -1,13 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { isClusterStarting, whileStarting } from './start-mark';
 
-const directory = mkdtempSync(join(tmpdir(), 'typekv-start-'));
-
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = folderForFile();
 
 test('a cluster is starting only during its start', async () => {
   expect(await whileStarting(directory, async () => isClusterStarting(directory))).toBe(true);

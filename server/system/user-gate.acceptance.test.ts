@@ -2,15 +2,12 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
+import { afterTest } from '#harness/testing/fixtures';
+
 import { openSocketTables } from './socket-owner';
 import { type GateMachine, UserGate } from './user-gate';
 
 const readTables = openSocketTables();
-const sockets: Socket[] = [];
-
-afterEach(() => {
-  for (const socket of sockets.splice(0)) socket.destroy();
-});
 
 /** The server's end of a new connection. */
 async function accepted(): Promise<Socket> {
@@ -19,7 +16,7 @@ async function accepted(): Promise<Socket> {
   const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
   const [socket] = (await once(server, 'connection')) as [Socket];
   server.close();
-  sockets.push(client, socket);
+  for (const end of [client, socket]) afterTest(() => end.destroy());
   return socket;
 }
 

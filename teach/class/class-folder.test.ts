@@ -1,7 +1,8 @@
-import fs, { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 
+import { writeBelow } from '#harness/testing/fixtures';
 import { treeFiles } from '#server/system/list-files';
 
 import { ClassFolder } from './class-folder';
@@ -103,11 +104,7 @@ test('a submission has also lost its staged files if they were deleted during th
 });
 
 function add(key: string, ...names: readonly string[]): void {
-  for (const name of names) {
-    const file = join(folder.path, 'submissions', key, name);
-    mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, 'by the staff');
-  }
+  for (const name of names) writeBelow(join(folder.path, 'submissions', key), { [name]: 'by the staff' });
 }
 
 test("a row that is gone loses TypeKV's files, and no others", () => {

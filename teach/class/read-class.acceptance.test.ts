@@ -1,26 +1,21 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
+import { folderForTest, writeBelow } from '#harness/testing/fixtures';
 import { readHandIn } from '#teach/hand-in/read-hand-in';
 
 import { API } from './downloads/testing/downloads';
 import { readClass } from './read-class';
 
 let folder: string;
-beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'typekv-test-'))));
-afterEach(() => rmSync(folder, { recursive: true }));
+beforeEach(() => (folder = folderForTest()));
 
 const options = { selection: select({ parts: ['lab1'], seedBase: 1 }, EDITION) };
 
-function write(path: string, text: string): void {
-  mkdirSync(dirname(join(folder, path)), { recursive: true });
-  writeFileSync(join(folder, path), text);
-}
+const write = (path: string, text: string): void => writeBelow(folder, { [path]: text });
 
 function git(repository: string, ...words: readonly string[]): string {
   const author = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com'];

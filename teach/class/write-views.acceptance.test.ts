@@ -1,15 +1,15 @@
-import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
+import { folderForTest } from '#harness/testing/fixtures';
 import { deadLinks, linksIn } from '#teach/testing/dead-links';
 
 import { sampleClass } from './testing/sample-class';
 import { writeViews } from './write-views';
 
 test('each link of the pages of a class leads somewhere', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-views-'));
+  const folder = folderForTest();
   const code = readFileSync(join(__dirname, 'similarity', 'testing', 'solutions', 'flat', 'lab1', 'raw-api.ts'));
   for (const { folder: own } of sampleClass.submissions) {
     mkdirSync(join(folder, own, 'labs', 'lab1'), { recursive: true });
@@ -28,5 +28,4 @@ test('each link of the pages of a class leads somewhere', () => {
   expect(overview).toContain('new submission');
   expect(overview.match(/similar\.html#pair-/g)).toHaveLength(1);
   expect(overview).toContain('5 submissions: ');
-  rmSync(folder, { recursive: true });
 });

@@ -1,9 +1,9 @@
 /** Goal: every line of a course file takes effect or is refused. Method: small files with one mistake each. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import { Course } from '#grader/catalogue/course';
+import { folderForTest } from '#harness/testing/fixtures';
 
 import { partsToGrade } from './course-options';
 import { parseCourse, readCourse } from './read-course';
@@ -116,13 +116,9 @@ test('options may repeat the parts of the assignment, but not select other tests
 });
 
 test('a course file in Windows-1252 is refused at the line that would lose a character', () => {
-  const home = mkdtempSync(join(tmpdir(), 'typekv-test-'));
-  try {
-    writeFileSync(join(home, 'course.yml'), 'timezone: UTC\nstudents: { Jörg: { withdrawn: true } }', 'latin1');
-    expect(() => readCourse(join(home, 'course.yml'))).toThrow('course.yml: line 2 has bytes that are not UTF-8');
-  } finally {
-    rmSync(home, { recursive: true });
-  }
+  const home = folderForTest();
+  writeFileSync(join(home, 'course.yml'), 'timezone: UTC\nstudents: { Jörg: { withdrawn: true } }', 'latin1');
+  expect(() => readCourse(join(home, 'course.yml'))).toThrow('course.yml: line 2 has bytes that are not UTF-8');
 });
 
 test.each([

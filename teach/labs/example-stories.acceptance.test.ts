@@ -17,7 +17,7 @@ import type { FailedRun } from '#harness/report/story/from-trace/subject';
 import { restored, rewordedRun } from '#harness/report/testing/reword';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { CodeSource } from '#harness/simulation/code-source';
-import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { readMutant } from './check/mutant-file';
 
@@ -27,8 +27,7 @@ const SEEDS_MAX = 50;
 /** The tests import the solution themselves, so no node loads a module. */
 const NO_CODE: CodeSource = { instance: () => ({ load: () => undefined as never }) };
 
-const home = makeTemporaryFolder('typekv-test-');
-afterAll(() => discardFiles(home));
+const home = folderForFile();
 
 /** Copies the example with a mutant. Returns the path of its tests. */
 function mutatedExample(mutant: string): string {

@@ -4,18 +4,16 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { folderForFile } from '#harness/testing/fixtures';
 
 const EXAMPLE = join(__dirname, 'example');
 const PAGE = readFileSync(join(EXAMPLE, 'lab.md'), 'utf8');
 
-let folder: string;
+const folder = folderForFile();
 beforeAll(() => {
-  folder = makeTemporaryFolder('typekv-test-');
   cpSync(EXAMPLE, join(folder, 'commit'), { recursive: true });
   writeFileSync(join(folder, 'course.yml'), 'timezone: UTC\nlabs: [commit]\nassignments: { a: { parts: [commit] } }');
 });
-afterAll(() => discardFiles(folder));
 
 test.each(['three-phase-crash', 'three-phase-partition'])('the page quotes the lines that %s logs', (id) => {
   const command = `grade commit --test ${id} --seed 1`;

@@ -1,17 +1,15 @@
 /** Goal: a mistake in one lab stops only the commands that need this lab. Method: break a lab in each of its files. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { select } from '#grader/run/plan/plan';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { courseToGrade, courseToTry, publicCourse } from './own-tests';
 import { LABS_WITH_NEEDS } from './testing/labs-with-needs';
 import { writeCourse } from './testing/sample-course';
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-test-'));
-
-afterAll(() => rmSync(home, { recursive: true }));
+const home = folderForFile();
 
 const withHidden = (file: string): string =>
   LABS_WITH_NEEDS['course.yml']!.replace(

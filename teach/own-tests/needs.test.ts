@@ -1,12 +1,11 @@
 /** Goal: the commands know what an own lab needs. Method: read a course whose labs build on other parts. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { Course } from '#grader/catalogue/course';
 import type { CoursePart } from '#grader/catalogue/course-part';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
+import { folderForFile } from '#harness/testing/fixtures';
 import { parseCourse } from '#teach/course/read-course';
 import { assumedFiles, neededFolders } from '#teach/hand-in/part-files';
 import { usedParts } from '#teach/hand-in/used-files';
@@ -17,11 +16,9 @@ import { courseToTry, publicCourse } from './own-tests';
 import { LABS_WITH_NEEDS } from './testing/labs-with-needs';
 import { writeCourse } from './testing/sample-course';
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-test-'));
+const home = folderForFile();
 const file = writeCourse(home, LABS_WITH_NEEDS);
 const course = courseToTry(file);
-
-afterAll(() => rmSync(home, { recursive: true }));
 
 const foldersOf = (parts: readonly CoursePart[]): string[] => [...new Set(parts.map(({ folder }) => folder))];
 

@@ -1,6 +1,5 @@
 /** Goal: the commands know a lab of a course file. Method: read a small lab, as `grade --course` does. */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { printHint } from '#cli/next/print-hint';
@@ -15,6 +14,7 @@ import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import type { TestResult } from '#grader/run/results';
 import { courseOfTask } from '#grader/worker/run-task';
+import { folderForFile } from '#harness/testing/fixtures';
 import { PARTS } from '#kit/parts';
 import { partsToGrade } from '#teach/course/course-options';
 import { parseCourse } from '#teach/course/read-course';
@@ -24,12 +24,10 @@ import { courseToTry } from './own-tests';
 import { hasSameOwnTests, ownSourcesHash, ownTestsHash } from './same-tests';
 import { SECRET, sampleLab, writeCourse } from './testing/sample-course';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-test-'));
+const folder = folderForFile();
 const file = writeCourse(folder, sampleLab());
 const course = courseToTry(file);
 const code = { course, solution: { name: 'labs', folder }, assumed: new Set<string>() };
-
-afterAll(() => rmSync(folder, { recursive: true }));
 
 test('reading a course file changes neither the parts of the kit nor another course', () => {
   const own = (parts: readonly { name: string }[]): boolean => parts.some(({ name }) => name === 'add-one');

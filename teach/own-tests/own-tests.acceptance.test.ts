@@ -1,6 +1,5 @@
 /** Goal: the tests of a course file join their parts, mistakes in them are refused, and hidden ones stay hidden. */
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { type Course, EDITION } from '#grader/catalogue/course';
@@ -10,16 +9,14 @@ import { PROJECT_ROOT } from '#grader/root';
 import { docsOf } from '#grader/run/explain/docs-of';
 import { replayCommand } from '#grader/run/explain/replay-command';
 import { select } from '#grader/run/plan/plan';
+import { folderForTest } from '#harness/testing/fixtures';
 
 import { courseToCompare, courseToGrade, courseToTry, publicCourse } from './own-tests';
 import { readTestFiles } from './test-files';
 import { SECRET, sampleCourse, sampleLab, testSource, writeCourse } from './testing/sample-course';
 
 let folder: string;
-beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'typekv-test-'))));
-afterEach(() => {
-  rmSync(folder, { recursive: true });
-});
+beforeEach(() => (folder = folderForTest()));
 
 const COURSE = `timezone: UTC
 assignments:

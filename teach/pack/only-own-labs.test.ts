@@ -1,6 +1,4 @@
 /** Goal: a course can do without TypeKV's parts. Method: read a small lab, and switch on the setting of an edition. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { printOwnLabs } from '#cli/parts/print-own-labs';
@@ -9,12 +7,13 @@ import { editorFiles, gradedTestsFile } from '#cli/project/editor-files';
 import { readProjectFile } from '#cli/project/project-files';
 import { stubsOfLostLabs } from '#cli/project/saved-base';
 import { type SelectOptions, select } from '#grader/run/plan/plan';
+import { folderForFile } from '#harness/testing/fixtures';
 import { courseToTry, publicCourse } from '#teach/own-tests/own-tests';
 import { sampleLab, testSource, writeCourse } from '#teach/own-tests/testing/sample-course';
 
 import { assignsOnlyOwnLabs, checkOnlyOwnLabs } from './only-own-labs';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-test-'));
+const folder = folderForFile();
 const own = writeCourse(join(folder, 'own'), sampleLab());
 const mixed = writeCourse(join(folder, 'mixed'), {
   ...sampleLab(),
@@ -26,10 +25,6 @@ assignments:
   b: { parts: [lab1], tests: [{ file: more.ts }] }
   c: { parts: [add-one], tests: [{ file: more.ts }] }
 `,
-});
-
-afterAll(() => {
-  rmSync(folder, { recursive: true });
 });
 
 describe('pack', () => {

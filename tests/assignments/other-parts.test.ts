@@ -2,8 +2,7 @@
  * Goal: assignments that build on other parts fit `typekv/lab`. Method: read a course file, and run students' folders
  * with the loader of a grade.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 
 import type { SimulatedTest } from '#grader/catalogue/graded-test';
@@ -11,15 +10,14 @@ import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
 import { foldersFor } from '#grader/run/plan/solution';
 import { type RunResult, runScenario } from '#harness/scenario/run-scenario';
+import { folderForFile } from '#harness/testing/fixtures';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import { courseToTry } from '#teach/own-tests/own-tests';
 import { LABS_WITH_NEEDS } from '#teach/own-tests/testing/labs-with-needs';
 import { writeCourse } from '#teach/own-tests/testing/sample-course';
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-test-'));
+const home = folderForFile();
 const course = courseToTry(writeCourse(home, LABS_WITH_NEEDS));
-
-afterAll(() => rmSync(home, { recursive: true }));
 
 async function run(lab: string, files: Record<string, string>, assume?: string): Promise<RunResult> {
   const folder = mkdtempSync(join(home, 'student-'));

@@ -2,18 +2,17 @@
  * Goal: an instructor's own and edited lectures are rendered, and no work of theirs is lost.
  * Method: write files into a temporary folder, and read the pages that the command makes of them.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
+import { folderForTest } from '#harness/testing/fixtures';
 import { type Lecture, readLecture } from '#teach/slides/read-lecture';
 
 import { callTypekv } from './testing/call-typekv';
 
 let out: string;
-beforeEach(() => void (out = mkdtempSync(join(tmpdir(), 'typekv-lectures-'))));
-afterEach(() => rmSync(out, { recursive: true }));
+beforeEach(() => void (out = folderForTest()));
 
 const write = (name: string, content: string | Buffer): void => writeFileSync(join(out, name), content);
 const read = (name: string): string => readFileSync(join(out, name), 'utf8');

@@ -6,8 +6,7 @@
  * `kv-options.product.test.ts` shows that for `kv`, and `teach/class/jobs/class-options.test.ts` for the
  * options of a grade.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { COMMANDS, type CommandFile, fileOf, loadCommand } from '#cli/commands';
@@ -17,15 +16,15 @@ import { makeProgram } from '#cli/program';
 import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { select } from '#grader/run/plan/plan';
+import { folderForFile } from '#harness/testing/fixtures';
 import { writeClusterFile } from '#server/directory/cluster-file';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-options-'));
+const folder = folderForFile();
 const replay = join(folder, 'run.replay.json');
 beforeAll(() => {
   writeFileSync(replay, JSON.stringify({ schema: 1, test: 'lab1/delete', seed: 3, variation: {} }));
   writeClusterFile(folder, { addresses: new Map([[1, '127.0.0.1:1']]), initialized: new Set() });
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 /** @returns the flags that the action gets. In `line`, DIR is the directory of a cluster, and FILE is a replay file */
 async function parse(line: string, load = loadCommand): Promise<object | undefined> {

@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
-import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { folderForTest } from '#harness/testing/fixtures';
 import { CURRENT_LAB_API, LAB_API_FILE, labApi } from '#tools/release/lab-api';
 import { missingNames, type Names, readJson } from '#tools/release/names';
 import { PROGRAMS } from '#tools/release/releases';
@@ -35,8 +35,7 @@ describe('a change of a small API', () => {
     interface World { sleep(ms: number): void }
     export function test(options: TestOptions): World { return { sleep() {} }; }`;
   let folder: string;
-  beforeEach(() => (folder = makeTemporaryFolder('typekv-test-')));
-  afterEach(() => discardFiles(folder));
+  beforeEach(() => (folder = folderForTest()));
 
   function record(source: string): Names {
     writeFileSync(join(folder, 'tsconfig.json'), '{ "compilerOptions": { "lib": ["es5"] } }');

@@ -8,13 +8,12 @@ import { join, parse } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
 import { compilerCommand } from '#grader/run/compiler';
-import { discardFiles, makeTemporaryFolder } from '#server/system/files';
+import { folderForTest } from '#harness/testing/fixtures';
 import { readJson } from '#tools/release/names';
 import { PROGRAMS } from '#tools/release/releases';
 
 let home: string;
-beforeEach(() => (home = makeTemporaryFolder('typekv-programs-')));
-afterEach(() => discardFiles(home));
+beforeEach(() => (home = folderForTest()));
 
 /** The `paths` of our `tsconfig.json`, and the `#` names, which the compiler finds by itself only in the checkout. */
 function importPaths(): Record<string, string[]> {

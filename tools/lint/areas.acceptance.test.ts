@@ -3,10 +3,10 @@
  * dependency-cruiser with these rules, in a temporary folder that has one file for each import below.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdtempSync } from 'node:fs';
 import { join, posix } from 'node:path';
 
+import { folderForFile } from '#harness/testing/fixtures';
 import { writeFiles } from '#server/system/files';
 
 import { AREAS, areaRules } from './areas';
@@ -32,8 +32,7 @@ const REFUSED = {
   'cli/main.ts': 'teach/page.ts',
 };
 
-const root = realpathSync(mkdtempSync(join(tmpdir(), 'typekv-areas-')));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = folderForFile();
 
 /** Those of the imports that the rules refuse. */
 function refusedBy(rules: readonly object[], imports: Record<string, string>): Record<string, string> {

@@ -3,9 +3,10 @@
  * temporary folder with our configuration and rules. Each file there has the same mistakes, one for each rule.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { folderForFile, writeBelow } from '#harness/testing/fixtures';
 
 import { inTree } from './rule-tester';
 
@@ -58,13 +59,10 @@ interface Diagnostic {
   readonly message: string;
 }
 
-const root = realpathSync(mkdtempSync(join(tmpdir(), 'typekv-lint-')));
+const root = folderForFile();
 let diagnostics: readonly Diagnostic[];
 
-function write(file: string, text: string): void {
-  mkdirSync(dirname(join(root, file)), { recursive: true });
-  writeFileSync(join(root, file), text);
-}
+const write = (file: string, text: string): void => writeBelow(root, { [file]: text });
 
 beforeAll(() => {
   cpSync(__dirname, join(root, 'tools', 'lint'), { recursive: true, filter: (path) => !path.endsWith('.ts') });
@@ -77,8 +75,6 @@ beforeAll(() => {
   const { stdout } = spawnSync(process.execPath, words, { cwd: root, encoding: 'utf8' });
   ({ diagnostics } = JSON.parse(stdout) as { diagnostics: Diagnostic[] });
 });
-
-afterAll(() => rmSync(root, { recursive: true }));
 
 function filesWith(rule: string, text = ''): ReadonlySet<string> {
   const found = diagnostics.filter(({ code, message }) => code.endsWith(`(${rule})`) && message.includes(text));

@@ -3,16 +3,14 @@
  * folder, and run the scripts of the result.
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { runNpm } from '#cli/package-manager';
 import { PROJECT_ROOT } from '#grader/root';
+import { folderForFile } from '#harness/testing/fixtures';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-prepare-'));
-
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = folderForFile();
 
 test('prepack, prepare and postpack succeed in the package, and build nothing', () => {
   for (const path of ['package.json', 'tools/package'])

@@ -5,15 +5,14 @@ import { lengthenStacks } from '#harness/workers/lockdown';
 
 lengthenStacks();
 
+async function elect(session: ReturnType<typeof sessionOn>, store: number, step: number): Promise<Moment> {
+  const asked = { step, decisions: [], knownSteps: 0 } as const;
+  return (await session.answer({ kind: 'election', actor: `store ${store}`, role: 'leader', ...asked })) as Moment;
+}
+
 test.each([1, 2, 3])('store %i becomes leader first, and the decisions repeat it', async (store) => {
   const session = sessionOn('lab2b/free-run-3-1');
-  const asked = { step: 40, decisions: [], knownSteps: 0 } as const;
-  const elected = (await session.answer({
-    kind: 'election',
-    actor: `store ${store}`,
-    role: 'leader',
-    ...asked,
-  })) as Moment;
+  const elected = await elect(session, store, 40);
   const roles = elected.stores.map(({ peers }) => peers[0]!.fields['role']);
   expect(roles.indexOf('leader')).toBe(store - 1);
   const again = await session.answer({
@@ -27,13 +26,7 @@ test.each([1, 2, 3])('store %i becomes leader first, and the decisions repeat it
 
 test.each([2, 3])('with PreVote, store %i becomes leader although store 1 leads', async (store) => {
   const session = sessionOn('lab5a/free-run-3-1');
-  const asked = { step: 300, decisions: [], knownSteps: 0 } as const;
-  const elected = (await session.answer({
-    kind: 'election',
-    actor: `store ${store}`,
-    role: 'leader',
-    ...asked,
-  })) as Moment;
+  const elected = await elect(session, store, 300);
   expect(elected.stores[store - 1]!.peers[0]!.fields['role']).toBe('leader');
 });
 

@@ -7,8 +7,7 @@ import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 import { without } from '#cluster/store/testing/driven-cluster';
 
 test('if the connections to the leader end, the others elect a new one before the election timeout', async () => {
-  const cluster = await SteppedStores.started(3, productionConfig());
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3, productionConfig());
   await cluster.put(7, 'a', '1');
   for (let i = 0; i < 25; i++) await cluster.tick();
   cluster.passes = without(1);

@@ -13,17 +13,12 @@ const IDLE_TICKS = 6;
 async function hibernating(
   config: { hibernateTicksMax?: number } = {},
 ): Promise<{ cluster: SteppedStores; sent: RaftMessage[] }> {
-  const cluster = await SteppedStores.started(3, { profile: 'production', hibernateTicks: IDLE_TICKS, ...config });
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3, { profile: 'production', hibernateTicks: IDLE_TICKS, ...config });
   await cluster.put(REGION, 'a', '1');
-  await ticks(cluster, 30);
+  await cluster.ticks(30);
   const sent: RaftMessage[] = [];
   cluster.passes = (message) => sent.push(message) > 0;
   return { cluster, sent };
-}
-
-async function ticks(cluster: SteppedStores, count: number, ...stores: readonly number[]): Promise<void> {
-  for (let i = 0; i < count; i++) await cluster.tick(...stores);
 }
 
 const raftMessages = (sent: readonly RaftMessage[]): RaftMessage[] =>
@@ -36,7 +31,7 @@ function termOf(cluster: SteppedStores): number {
 test('an idle region sends no messages, and its stores tell each other only that they are alive', async () => {
   const { cluster, sent } = await hibernating();
   const term = termOf(cluster);
-  await ticks(cluster, 100);
+  await cluster.ticks(100);
   expect(raftMessages(sent)).toEqual([]);
   // Only keep-alive messages are sent: the leader's store sends one to each of the two other stores every two ticks.
   expect(sent.length).toBe(100);
@@ -47,19 +42,18 @@ test('an idle region sends no messages, and its stores tell each other only that
 test('a subscription that nobody polls is dropped after a minute, although its region hibernates', async () => {
   const { cluster } = await hibernating();
   const subscription = cluster.leader(REGION)!.subscribeToWrites();
-  await ticks(cluster, 1_200);
+  await cluster.ticks(1_200);
   expect(subscription.isLost).toBe(false);
-  await ticks(cluster, 1);
+  await cluster.ticks(1);
   expect(subscription.isLost).toBe(true);
 });
 
 test('hibernateTicks 0 means never', async () => {
-  const cluster = await SteppedStores.started(3, { profile: 'production', hibernateTicks: 0 });
-  await cluster.elect(1);
-  await ticks(cluster, 100);
+  const cluster = await SteppedStores.withLeader(3, { profile: 'production', hibernateTicks: 0 });
+  await cluster.ticks(100);
   const sent: RaftMessage[] = [];
   cluster.passes = (message) => sent.push(message) > 0;
-  await ticks(cluster, 20);
+  await cluster.ticks(20);
   expect(raftMessages(sent).length).toBeGreaterThan(0);
 });
 
@@ -68,9 +62,9 @@ test('a request wakes the region, which hibernates again with the same leader', 
   const term = termOf(cluster);
   await cluster.put(REGION, 'b', '2');
   expect(raftMessages(sent).length).toBeGreaterThan(0);
-  await ticks(cluster, 30);
+  await cluster.ticks(30);
   sent.length = 0;
-  await ticks(cluster, 50);
+  await cluster.ticks(50);
   expect(raftMessages(sent)).toEqual([]);
   expect(termOf(cluster)).toBe(term);
   for (const storeId of [1, 2, 3]) expect(await cluster.data(storeId)).toEqual(['default/a=1', 'default/b=2']);
@@ -86,31 +80,29 @@ test('a store that restarts wakes the leader, and does not depose it', async () 
   const { cluster } = await hibernating();
   const term = termOf(cluster);
   await cluster.restart(3);
-  await ticks(cluster, 60);
+  await cluster.ticks(60);
   expect(termOf(cluster)).toBe(term);
   expect(cluster.leader(REGION)!.self.storeId).toBe(1);
 });
 
 test('a leader does not hibernate while a member does not, even if a message was lost', async () => {
-  const cluster = await SteppedStores.started(3, { profile: 'production', hibernateTicks: IDLE_TICKS });
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3, { profile: 'production', hibernateTicks: IDLE_TICKS });
   const term = termOf(cluster);
   let lost = 0;
   const isMarked = ({ hibernates, toPeer }: RaftMessage): boolean => hibernates === true && toPeer?.storeId === 3;
   cluster.passes = (message) => !(isMarked(message) && lost++ === 0);
-  await ticks(cluster, 60);
+  await cluster.ticks(60);
   expect(lost).toBeGreaterThan(1);
   expect(termOf(cluster)).toBe(term);
 });
 
 test('a region with a store that is down does not hibernate', async () => {
-  const cluster = await SteppedStores.started(3, { profile: 'production', hibernateTicks: IDLE_TICKS });
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3, { profile: 'production', hibernateTicks: IDLE_TICKS });
   cluster.passes = without(3);
-  await ticks(cluster, 60, 1, 2);
+  await cluster.ticks(60, 1, 2);
   const sent: RaftMessage[] = [];
   cluster.passes = (message) => sent.push(message) > 0 && without(3)(message);
-  await ticks(cluster, 10, 1, 2);
+  await cluster.ticks(10, 1, 2);
   expect(sent.some(({ message }) => message?.msgType === MessageType.MsgHeartbeat)).toBe(true);
 });
 
@@ -145,7 +137,7 @@ test('a leader that slept through its removal wakes, and deletes its replica', a
   await cluster.remove(REGION, { id: 11, storeId: 1 });
   cluster.passes = ALL;
   expect(cluster.peer(1, REGION)!.status().role).toBe('leader');
-  await ticks(cluster, 150);
+  await cluster.ticks(150);
   expect(cluster.peer(1, REGION)).toBeUndefined();
   expect(await cluster.data(1)).toEqual([]);
 });
@@ -167,9 +159,9 @@ test('keep-alive messages accompany other messages to a store, and continue when
   sent.length = 0;
   for (let i = 0; i < 10; i++) {
     cluster.optimizations(1).hibernation!.piggyback(2);
-    await ticks(cluster, 3);
+    await cluster.ticks(3);
   }
   expect(sentTo2()).toBe(10);
-  await ticks(cluster, 20);
+  await cluster.ticks(20);
   expect(sentTo2()).toBe(20);
 });

@@ -12,19 +12,13 @@ import { LogBudget } from './log-budget';
 const VALUE = 'x'.repeat(1_000);
 const NO_LIMITS = { logBytesLimit: 1e9, storeLogBytesLimit: 1e9 };
 
-async function started(config: Partial<AssemblyConfig> = {}): Promise<SteppedStores> {
+function started(config: Partial<AssemblyConfig> = {}): Promise<SteppedStores> {
   const limits = { logBytesLimit: 10_000, storeLogBytesLimit: 30_000 };
-  const cluster = await SteppedStores.started(3, { profile: 'production', ...limits, ...config });
-  await cluster.elect(1);
-  return cluster;
+  return SteppedStores.withLeader(3, { profile: 'production', ...limits, ...config });
 }
 
 async function overwrite(cluster: SteppedStores, times: number, regionId = 7, key = 'z'): Promise<void> {
   for (let i = 0; i < times; i++) await cluster.put(regionId, key, VALUE);
-}
-
-async function ticks(cluster: SteppedStores, count: number): Promise<void> {
-  for (let i = 0; i < count; i++) await cluster.tick();
 }
 
 /** The larger of the sizes of a store's logs in memory and on disk. */
@@ -78,12 +72,12 @@ test('a silent follower keeps no long log, and catches up with one snapshot whil
   const cluster = await started();
   cluster.passes = without(3);
   await overwrite(cluster, 20);
-  await ticks(cluster, 4);
+  await cluster.ticks(4);
   expect(await logBytes(cluster, 1)).toBeLessThan(10_000);
   let arrive = (): void => undefined;
   cluster.snapshotsArrive = new Promise((resolve) => (arrive = resolve));
   cluster.passes = ALL;
-  await ticks(cluster, 6);
+  await cluster.ticks(6);
   const { lastIndex } = cluster.leader(7)!.status();
   cluster.passes = ({ message }) => (message?.snapshot?.metadata?.index ?? 0) <= lastIndex;
   await overwrite(cluster, 20);
@@ -110,29 +104,29 @@ test('large snapshots for one store take turns', async () => {
   cluster.passes = without(3);
   for (const [id, key] of regions) await overwrite(cluster, 3, id, key);
   cluster.passes = ALL;
-  await ticks(cluster, 4);
+  await cluster.ticks(4);
   expect(opened).toHaveBeenCalledTimes(1);
   arrive();
-  await ticks(cluster, 20);
+  await cluster.ticks(20);
   expect(await cluster.data(3)).toEqual(await cluster.data(1));
 });
 
 test('a store that returns gets the small snapshots of many idle regions together, and each only once', async () => {
   const cluster = await started({ storeLogBytesLimit: 1_000, hibernateTicks: 2, splitCheckTicks: 1 });
   const regions = await splitUp(cluster);
-  await ticks(cluster, 10);
+  await cluster.ticks(10);
   cluster.passes = without(3);
   for (const [id, key] of regions) await cluster.put(id, key, VALUE);
-  await ticks(cluster, 2);
+  await cluster.ticks(2);
   let arrive = (): void => undefined;
   cluster.snapshotsArrive = new Promise((resolve) => (arrive = resolve));
   const opened = jest.spyOn(cluster.disk(1), 'snapshot');
   // The responses are lost, as if the store were still installing the snapshots.
   cluster.passes = ({ message }) => message?.msgType !== MessageType.MsgAppendResponse || message.reject;
-  await ticks(cluster, 14);
+  await cluster.ticks(14);
   expect(opened).toHaveBeenCalledTimes(regions.length);
   arrive();
-  await ticks(cluster, 6);
+  await cluster.ticks(6);
   expect(opened).toHaveBeenCalledTimes(regions.length);
   expect(await cluster.data(3)).toEqual(await cluster.data(1));
   cluster.passes = ALL;
@@ -144,20 +138,20 @@ test('a follower that has missed splits and idle times catches up without a snap
   cluster.passes = without(3);
   const regions = await splitUp(cluster);
   for (const [id, key] of regions) await overwrite(cluster, 2, id, key);
-  await ticks(cluster, 10);
+  await cluster.ticks(10);
   cluster.passes = (message) => !isSnapshot(message);
-  await ticks(cluster, 30);
+  await cluster.ticks(30);
   expect(await cluster.data(3)).toEqual(await cluster.data(1));
 });
 
 test('a region that hibernates loses its log without waking', async () => {
   const cluster = await started({ logBytesLimit: 100_000, hibernateTicks: 2, idleLogTicks: 20 });
   await overwrite(cluster, 10);
-  await ticks(cluster, 10);
+  await cluster.ticks(10);
   expect(await logBytes(cluster, 2)).toBeGreaterThan(10_000);
   const passes = jest.fn((_: RaftMessage) => true);
   cluster.passes = passes;
-  await ticks(cluster, 30);
+  await cluster.ticks(30);
   for (const storeId of [1, 2, 3]) expect(await logBytes(cluster, storeId)).toBe(0);
   expect(passes.mock.calls.filter(([{ message }]) => message !== undefined)).toEqual([]);
 });
@@ -171,7 +165,7 @@ test('a store that starts with a log above the limit truncates it before it load
   expect(await logBytes(cluster, 2)).toBeLessThan(11_500);
   cluster.passes = without(3);
   await cluster.put(7, 'z', 'last');
-  await ticks(cluster, 4);
+  await cluster.ticks(4);
   expect(await cluster.data(2)).toEqual(['default/z=last']);
 });
 

@@ -5,8 +5,7 @@ import { MessageType } from '#kit/wire/raft';
 import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
 async function started(): Promise<SteppedStores> {
-  const cluster = await SteppedStores.started(3, productionConfig());
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3, productionConfig());
   await cluster.put(7, 'k', 'v');
   return cluster;
 }

@@ -15,8 +15,7 @@ async function fill(cluster: SteppedStores, keys: string): Promise<void> {
 }
 
 test('a region is measured only when it can have exceeded the maximum', async () => {
-  const cluster = await SteppedStores.started(3, { regionMaxBytes: 80, splitCheckTicks: 5, profile: 'production' });
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3, { regionMaxBytes: 80, splitCheckTicks: 5, profile: 'production' });
   for (let i = 0; i < 20; i++) await cluster.tick();
   for (let i = 0; i < 4; i++) await fill(cluster, 'ab');
   for (let i = 0; i < 20; i++) await cluster.tick();
@@ -30,8 +29,7 @@ test('a region is measured only when it can have exceeded the maximum', async ()
 
 test('the reported size of a region shrinks after overwrites and after deletes', async () => {
   const config = { profile: 'production', splitCheckTicks: 2, reportTicks: 2 } as const;
-  const cluster = await SteppedStores.started(3, config);
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3, config);
   const reports = (bytes: number): Promise<void> => {
     cluster.heartbeats.length = 0;
     return cluster.until(() => cluster.heartbeats.at(-1)?.approximateSize === bytes, 20);
@@ -48,8 +46,7 @@ test('the reported size of a region shrinks after overwrites and after deletes',
 });
 
 test('a load by transactions needs no measurement, and its locks are not in the reported size', async () => {
-  const cluster = await SteppedStores.started(3, { profile: 'production', splitCheckTicks: 2, reportTicks: 2 });
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3, { profile: 'production', splitCheckTicks: 2, reportTicks: 2 });
   for (let i = 0; i < 20; i++) await cluster.tick();
   const key = concatBytes(RAW_KEYS_END, bytesOf('k'));
   const value = new Uint8Array(100_000 - key.length);

@@ -5,14 +5,9 @@ import { putOf } from '#cluster/store/testing/driven-cluster';
 
 const REGION = 7;
 
-async function ticks(cluster: SteppedStores, count: number): Promise<void> {
-  for (let i = 0; i < count; i++) await cluster.tick();
-}
-
 /** From now on, the disks of these stores write nothing until the returned function is called. */
 function stall(cluster: SteppedStores, ...stores: readonly number[]): () => void {
-  let finish = (): void => undefined;
-  const finished = new Promise<void>((resolve) => (finish = resolve));
+  const { promise: finished, resolve: finish } = Promise.withResolvers<void>();
   for (const storeId of stores) {
     const disk = cluster.disk(storeId);
     const write = disk.write.bind(disk);
@@ -29,17 +24,16 @@ function stall(cluster: SteppedStores, ...stores: readonly number[]): () => void
  * @returns whether the term is still the same
  */
 async function isSteady(slowTicks: number, ...slow: readonly number[]): Promise<boolean> {
-  const cluster = await SteppedStores.started(3, { profile: 'production' });
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3, { profile: 'production' });
   await cluster.put(REGION, 'a', '1');
   const { term } = cluster.peer(1, REGION)!.status();
   const finish = stall(cluster, ...slow);
   const answer = cluster.store(1).execute(putOf(cluster.peer(1, REGION)!.region, 'b', '2'));
   answer.catch(() => undefined);
-  await ticks(cluster, slowTicks);
+  await cluster.ticks(slowTicks);
   const isSame = [1, 2, 3].every((storeId) => cluster.peer(storeId, REGION)!.status().term === term);
   finish();
-  await ticks(cluster, 5);
+  await cluster.ticks(5);
   return isSame && cluster.peer(1, REGION)!.status().role === 'leader';
 }
 

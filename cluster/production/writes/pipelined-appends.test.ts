@@ -12,8 +12,7 @@ import { withPipelinedAppends } from './pipelined-appends';
 const REGION = 7;
 
 async function started(): Promise<SteppedStores> {
-  const cluster = await SteppedStores.started(3, { profile: 'production' });
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3, { profile: 'production' });
   await cluster.put(REGION, 'a', '1');
   return cluster;
 }
@@ -42,8 +41,7 @@ test('followers write an entry while the leader does, and the answer waits for t
   const cluster = await started();
   const last = (storeId: number): number => cluster.peer(storeId, REGION)!.raftState.lastIndex;
   const before = last(2);
-  let finish = (): void => undefined;
-  const finished = new Promise<void>((resolve) => (finish = resolve));
+  const { promise: finished, resolve: finish } = Promise.withResolvers<void>();
   watch(cluster, 1, () => finished);
   let isAnswered = false;
   const answer = cluster.store(1).execute(putOf(cluster.peer(1, REGION)!.region, 'b', '2'));

@@ -11,8 +11,7 @@ import { headerOf, putOf, without } from '#cluster/store/testing/driven-cluster'
 const REGION = 7;
 
 async function started(): Promise<SteppedStores> {
-  const cluster = await SteppedStores.started(3, { profile: 'production' });
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3, { profile: 'production' });
   await cluster.put(REGION, 'a', '1');
   return cluster;
 }

@@ -170,8 +170,7 @@ test('a region keeps the role of a learner while another peer is removed', async
 });
 
 test('stores get learners after a restart with lab5c, and apply the single-peer changes in their logs', async () => {
-  const cluster = await StoreCluster.started(4, { jointConsensus: false });
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(4, { jointConsensus: false });
   await cluster.put(7, 'a', '1');
   cluster.passes = without(3);
   await cluster.remove(7, { id: 12, storeId: 2 });
@@ -185,8 +184,7 @@ test('stores get learners after a restart with lab5c, and apply the single-peer 
 });
 
 test('a region of a released cluster, whose log starts with entry 1, gets a learner with all data', async () => {
-  const cluster = await StoreCluster.started(4, { changesRegions: false });
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(4, { changesRegions: false });
   await cluster.put(7, 'a', '1');
   cluster.configure({ ...JOINT, changesRegions: true });
   for (const storeId of [1, 2, 3, 4]) await cluster.restart(storeId);

@@ -21,8 +21,7 @@ async function recordsOf(cluster: StoreCluster, storeId: number, regionId: numbe
 }
 
 test('a peer that is added gets the data by a snapshot, and then takes part', async () => {
-  const cluster = await StoreCluster.started(3, { regions: [TWO] });
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(3, { regions: [TWO] });
   await cluster.put(7, 'a', '1');
   expect((await cluster.add(7, { id: 13, storeId: 3 })).adminResponse?.changePeer?.region?.regionEpoch).toEqual({
     confVer: 2,
@@ -37,8 +36,7 @@ test('a peer that is added gets the data by a snapshot, and then takes part', as
 });
 
 test('until it has the data, a new peer has no keys or applied entries, but votes, also after a restart', async () => {
-  const cluster = await StoreCluster.started(3, { regions: [TWO] });
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(3, { regions: [TWO] });
   cluster.passes = ({ message }) => message?.msgType !== MessageType.MsgSnapshot;
   await cluster.add(7, { id: 13, storeId: 3 });
   await cluster.until(() => cluster.peer(3, 7) !== undefined);
@@ -59,8 +57,7 @@ test('until it has the data, a new peer has no keys or applied entries, but vote
 });
 
 test('a log from entry 1 of an unchanged cluster is compacted at once: a new peer gets a full snapshot', async () => {
-  const cluster = await StoreCluster.started(3, { regions: [TWO], changesRegions: false });
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(3, { regions: [TWO], changesRegions: false });
   await cluster.put(7, 'a', '1');
   cluster.configure({ changesRegions: true });
   for (const storeId of [1, 2, 3]) await cluster.restart(storeId);
@@ -71,8 +68,7 @@ test('a log from entry 1 of an unchanged cluster is compacted at once: a new pee
 });
 
 test('a peer that is removed leaves a tombstone and no data, and is not created again by a late message', async () => {
-  const cluster = await StoreCluster.started(3);
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(3);
   await cluster.put(7, 'a', '1');
   const late = cluster.peer(3, 7)!;
   const message = {
@@ -99,8 +95,7 @@ test('a peer that is removed leaves a tombstone and no data, and is not created 
 });
 
 test('a store can get a new peer after a removal, with a new id', async () => {
-  const cluster = await StoreCluster.started(3);
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(3);
   await cluster.put(7, 'a', '1');
   await cluster.remove(7, { id: 13, storeId: 3 });
   await cluster.until(() => cluster.peer(3, 7) === undefined);
@@ -112,8 +107,7 @@ test('a store can get a new peer after a removal, with a new id', async () => {
 });
 
 test('the keys of a removed peer are deleted once: another region can own them later, also on a restart', async () => {
-  const cluster = await StoreCluster.started(3);
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(3);
   await cluster.put(7, 'x', '1');
   await cluster.remove(7, { id: 13, storeId: 3 });
   await cluster.until(() => cluster.peer(3, 7) === undefined);
@@ -125,8 +119,7 @@ test('the keys of a removed peer are deleted once: another region can own them l
 });
 
 test('a leader that removes itself tells the others before it is gone; they elect a new one', async () => {
-  const cluster = await StoreCluster.started(3);
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(3);
   await cluster.put(7, 'a', '1');
   const { region } = cluster.leader(7)!;
   const command = adminCommand(headerOf(region), changePeer(ConfChangeType.RemoveNode, { id: 11, storeId: 1 }));
@@ -141,8 +134,7 @@ test('a leader that removes itself tells the others before it is gone; they elec
 });
 
 test('the leader of two peers is not removed: it transfers its leadership, and the other peer removes it', async () => {
-  const cluster = await StoreCluster.started(2, { regions: [TWO] });
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(2, { regions: [TWO] });
   const refused = await cluster.remove(7, { id: 11, storeId: 1 });
   expect(refused.header?.error?.notLeader?.leader).toEqual({ id: 12, storeId: 2 });
   await cluster.until(() => cluster.leader(7)?.self.id === 12);
@@ -152,16 +144,14 @@ test('the leader of two peers is not removed: it transfers its leadership, and t
 });
 
 test('a store has at most one peer of a region', async () => {
-  const cluster = await StoreCluster.started(3);
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(3);
   const { header } = await cluster.add(7, { id: 14, storeId: 3 });
   expect(header?.error?.message).toBe('store 3 already has peer 13 of region 7: remove that peer first');
 });
 
 describe('a peer that slept through its removal', () => {
   async function asleep(): Promise<StoreCluster> {
-    const cluster = await StoreCluster.started(4, { leaderlessTicks: 30 });
-    await cluster.elect(1);
+    const cluster = await StoreCluster.withLeader(4, { leaderlessTicks: 30 });
     await cluster.put(7, 'a', '1');
     cluster.passes = without(3);
     await cluster.remove(7, { id: 13, storeId: 3 });
@@ -226,8 +216,7 @@ describe('a peer that slept through its removal', () => {
 });
 
 test('a peer that the scheduler does not know yet stays', async () => {
-  const cluster = await StoreCluster.started(3, { leaderlessTicks: 30, regions: [TWO] });
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(3, { leaderlessTicks: 30, regions: [TWO] });
   cluster.known.set(7, cluster.leader(7)!.region);
   await cluster.add(7, { id: 13, storeId: 3 });
   await cluster.until(() => cluster.peer(3, 7)?.region.peers.length === 3);
@@ -237,8 +226,7 @@ test('a peer that the scheduler does not know yet stays', async () => {
 });
 
 test('after a crash anywhere in a removal and an addition, the members are the region peers on disk', async () => {
-  const cluster = await StoreCluster.started(4);
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(4);
   const before = cluster.disk(1).batches.length;
   await cluster.remove(7, { id: 13, storeId: 3 });
   await cluster.add(7, { id: 14, storeId: 4 });
@@ -255,8 +243,7 @@ test('after a crash anywhere in a removal and an addition, the members are the r
 });
 
 test('after a crash at any point of its own removal, a peer is as before, or all of it is deleted', async () => {
-  const cluster = await StoreCluster.started(3);
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(3);
   await cluster.put(7, 'a', '1');
   await cluster.until(() => cluster.peer(3, 7)!.applyState.appliedIndex === cluster.leader(7)!.applyState.appliedIndex);
   const before = cluster.disk(3).batches.length;

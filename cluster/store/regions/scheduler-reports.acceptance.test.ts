@@ -10,8 +10,7 @@ import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 
 test('a region whose new peer waits for its snapshot for long reports how much of it was sent', async () => {
   const peers = [{ id: 11, storeId: 1 }];
-  const cluster = await SteppedStores.started(2, { regions: [sampleRegion({ peers })] });
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(2, { regions: [sampleRegion({ peers })] });
   await cluster.put(7, 'a', '1');
   cluster.passes = ({ message }) => message?.msgType !== MessageType.MsgSnapshot;
   const reported = async (ticks: number): Promise<(number | undefined)[]> => {

@@ -17,10 +17,8 @@ async function fill(cluster: SteppedStores, keys: string): Promise<void> {
   for (const key of keys) await cluster.put(Number(cluster.store(1).regionOf(bytesOf(key))), key, TEN_BYTES);
 }
 
-async function started(): Promise<SteppedStores> {
-  const cluster = await SteppedStores.started(3, { regionMaxBytes: 80, splitCheckTicks: 5 });
-  await cluster.elect(1);
-  return cluster;
+function started(): Promise<SteppedStores> {
+  return SteppedStores.withLeader(3, { regionMaxBytes: 80, splitCheckTicks: 5 });
 }
 
 test("a region's size counts keys and values of all column families; the middle is in the largest one", async () => {

@@ -19,8 +19,7 @@ const EVERYTHING = ['default/a=1', 'default/x=2'];
 
 /** Store 1 leads region 7, which has the keys a and x. */
 async function started(config: Partial<AssemblyConfig> = {}, stores = 3): Promise<StoreCluster> {
-  const cluster = await StoreCluster.started(stores, config);
-  await cluster.elect(1);
+  const cluster = await StoreCluster.withLeader(stores, config);
   await cluster.put(7, 'a', '1');
   await cluster.put(7, 'x', '2');
   await applied(cluster, 7);

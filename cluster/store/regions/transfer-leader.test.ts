@@ -8,8 +8,7 @@ import { SteppedStores } from '#harness/scenario/testing/stepped-stores';
 const transferTo = (peer: Peer): AdminRequest => ({ cmdType: AdminCmdType.TransferLeader, transferLeader: { peer } });
 
 async function started(): Promise<SteppedStores> {
-  const cluster = await SteppedStores.started(3);
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3);
   await cluster.put(7, 'a', '1');
   return cluster;
 }

@@ -27,8 +27,7 @@ test('a follower that was given up when the log was compacted, or was removed, n
 test('a new peer catches up with one snapshot, although more is written meanwhile than a log may have', async () => {
   const peers = [11, 12].map((id) => ({ id, storeId: id - 10 }));
   const config = { regions: [sampleRegion({ peers })], logEntriesThreshold: 10, logEntriesLimit: 20 };
-  const cluster = await SteppedStores.started(3, config);
-  await cluster.elect(1);
+  const cluster = await SteppedStores.withLeader(3, config);
   for (const key of ['a', 'b']) await cluster.put(7, key, 'x'.repeat(MEGABYTE));
   let arrive = (): void => undefined;
   cluster.snapshotsArrive = new Promise((resolve) => (arrive = resolve));

@@ -1,3 +1,5 @@
+import { setImmediate as turn } from 'node:timers/promises';
+
 import { makeMessage } from '#kit/raft/message';
 import { putApplyState, putRegion } from '#kit/store/records';
 import type { StorePeer } from '#kit/store/store-peer';
@@ -46,10 +48,6 @@ async function makeSender() {
     await turn();
   };
   return { engine, transfers, failures, send, bytesSent: (to: number) => sender.bytesSent(peer, to) };
-}
-
-function turn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
 }
 
 test('a snapshot has the index of the data that it contains, even if Raft asked for another index', async () => {

@@ -114,6 +114,11 @@ export abstract class DrivenCluster {
     return this.store(storeId).peer(regionId);
   }
 
+  /** Calls `tick` `count` times. */
+  async ticks(count: number, ...stores: readonly number[]): Promise<void> {
+    for (let i = 0; i < count; i++) await this.tick(...stores);
+  }
+
   /** Lets time pass until `isTrue`. */
   async until(isTrue: () => boolean, ticks = 400): Promise<void> {
     for (let i = 0; i < ticks && !isTrue(); i++) await this.tick();

@@ -57,6 +57,13 @@ export class StoreCluster extends DrivenCluster {
     return cluster;
   }
 
+  /** Started stores, of which store 1 leads region 7. */
+  static async withLeader(stores: number, config?: Partial<AssemblyConfig>): Promise<StoreCluster> {
+    const cluster = await StoreCluster.started(stores, config);
+    await cluster.elect(1);
+    return cluster;
+  }
+
   private async start(storeId: number): Promise<void> {
     const running = this.running.get(storeId)!;
     running.timers = [];

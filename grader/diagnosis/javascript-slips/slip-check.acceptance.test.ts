@@ -2,17 +2,17 @@
  * Goal: the search for slips starts only after a failure, and cannot disturb a grade.
  * Method: tell a check about finished tests of a solution that has a slip in each of two parts.
  */
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { takeOmissions } from '#grader/run/explain/omissions';
+import { folderForFile } from '#harness/testing/fixtures';
 import type { Failure } from '#harness/verdict/verdict';
 
 import { SlipCheck } from './slip-check';
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-slips-'));
+const home = folderForFile();
 const folders = { lab1: join(home, 'lab1'), lab2a: join(home, 'lab2a') };
 const marker = join(home, 'has-run');
 const VIOLATION: Failure = { verdict: 'violation', property: 'election', message: 'Two leaders.' };
@@ -24,7 +24,6 @@ beforeAll(() => {
     writeFileSync(join(folder, 'main.ts'), code);
   }
 });
-afterAll(() => rmSync(home, { recursive: true }));
 
 function checkAfter(failure: Failure | undefined, timeoutMs?: number): SlipCheck {
   const check = new SlipCheck(home, folders, timeoutMs);

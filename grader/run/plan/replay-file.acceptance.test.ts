@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
@@ -8,13 +7,13 @@ import { SeededChoices } from '#harness/simulation/choices/seeded';
 import { drawFaults } from '#harness/simulation/faults/draw';
 import type { FaultSpace } from '#harness/simulation/faults/fault-draw';
 import { KINDS } from '#harness/simulation/faults/kinds';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { select } from './plan';
 import { readReplay } from './replay-file';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-replay-'));
+const folder = folderForFile();
 const path = join(folder, 'x.replay.json');
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const CRASH = { kind: 'crash', store: 1, atMs: 3, afterCalls: 0, downMs: 5 };
 const PARTITION = { kind: 'partition', side: [{ kind: 'store', id: 1 }], fromMs: 0, toMs: 9 };

@@ -1,26 +1,22 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import { UsageError } from '#grader/usage-error';
+import { folderForTest, writeBelow } from '#harness/testing/fixtures';
 
 import { foldersUpTo } from './folders-up-to';
 import { findSolution, foldersFor, referenceFolder } from './solution';
 
 let home: string;
-beforeEach(() => (home = realpathSync(mkdtempSync(join(tmpdir(), 'typekv-solution-')))));
-afterEach(() => rmSync(home, { recursive: true }));
+beforeEach(() => (home = folderForTest()));
 
 /**
  * Creates a folder with these files and resolves it as `--solution` does. Returns the folder found for lab1, or the
  * error message.
  */
 function find(...files: readonly string[]): string {
-  for (const file of files) {
-    mkdirSync(dirname(join(home, file)), { recursive: true });
-    writeFileSync(join(home, file), '');
-  }
+  for (const file of files) writeBelow(home, { [file]: '' });
   try {
     return foldersFor(findSolution(home, EDITION), [EDITION.parts[0]!], new Set())['lab1']!.replace(`${home}/`, '');
   } catch (error) {

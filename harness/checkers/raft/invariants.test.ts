@@ -1,8 +1,8 @@
 /** Goal: for each invariant, there is a history that violates it and no other invariant. */
+import { failureOf } from '#harness/testing/failure-of';
 import { bytesOf } from '#kit/bytes';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { EntryType, type Message, MessageType } from '#kit/wire/raft';
-import type { RunFailed } from '#harness/verdict/verdict';
 
 import type { DurableLog } from './durable-log';
 import { raftInvariants } from './invariants';
@@ -87,25 +87,19 @@ function violatedBy(views: readonly Partial<NodeView>[], durable = emptyLog()): 
 }
 
 function check(invariant: RaftInvariant, views: readonly Partial<NodeView>[]): string[] {
-  try {
-    for (const change of changesOf(views)) invariant.check(change);
-    return [];
-  } catch (error) {
-    const { property, message, subject } = (error as RunFailed).failure;
-    expect(subject?.references).toMatch(/^Ongaro & Ousterhout \(2014\), .*(section|figure)/);
-    expect(message).not.toContain('Ongaro');
-    return [property];
-  }
+  const failure = failureOf(() => changesOf(views).forEach((change) => invariant.check(change)));
+  if (failure === undefined) return [];
+  const { property, message, subject } = failure;
+  expect(subject?.references).toMatch(/^Ongaro & Ousterhout \(2014\), .*(section|figure)/);
+  expect(message).not.toContain('Ongaro');
+  return [property];
 }
 
 /** Whether the violation in a history is unsafe. */
 function isUnsafe(invariant: RaftInvariant, views: readonly Partial<NodeView>[]): boolean {
-  try {
-    for (const change of changesOf(views)) invariant.check(change);
-  } catch (error) {
-    return (error as RunFailed).failure.unsafe === true;
-  }
-  throw new Error('the history violates nothing');
+  const failure = failureOf(() => changesOf(views).forEach((change) => invariant.check(change)));
+  if (failure === undefined) throw new Error('the history violates nothing');
+  return failure.unsafe === true;
 }
 
 test('a correct history violates nothing', () => {

@@ -1,5 +1,5 @@
 /** Tests the invariant for membership changes: nodes that have applied the same entries have the same members. */
-import type { RunFailed } from '#harness/verdict/verdict';
+import { failureOf } from '#harness/testing/failure-of';
 
 import { MembersFromLog } from './invariants/members-from-log';
 import type { NodeView } from './node-view';
@@ -11,12 +11,9 @@ function view(node: number, applied: number, members: readonly number[]): NodeVi
 
 function propertyOf(views: readonly NodeView[]): string | undefined {
   const invariant = new MembersFromLog();
-  try {
-    for (const after of views) invariant.check({ before: undefined, after, firstChanged: 1, isSameIncarnation: false });
-    return undefined;
-  } catch (error) {
-    return (error as RunFailed).failure.property;
-  }
+  const check = (after: NodeView): void =>
+    invariant.check({ before: undefined, after, firstChanged: 1, isSameIncarnation: false });
+  return failureOf(() => views.forEach(check))?.property;
 }
 
 test('members that follow the applied index violate nothing; a new peer has none', () => {

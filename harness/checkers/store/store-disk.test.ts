@@ -10,11 +10,11 @@ import {
   putEntry,
   putRaftState,
 } from '#kit/store/records';
-import type { RunFailed } from '#harness/verdict/verdict';
 
 import { SeededChoices } from '#harness/simulation/choices/seeded';
 import { SimulatedDisk } from '#harness/simulation/disk/disk';
 import { sampleRegion } from '#cluster/store/testing/sample-region';
+import { failureOf } from '#harness/testing/failure-of';
 
 import { CommittedRegionMap } from './region-map';
 import { StoreDisk } from './store-disk';
@@ -85,13 +85,8 @@ function disk({
 
 /** The property that the disk violates, and the message. */
 function violationOf(content: WriteBatch, map = committed(5)): [property: string, message: string] | undefined {
-  try {
-    checked(content, map).checks.checkAll(WHO);
-    return undefined;
-  } catch (error) {
-    const { property, message } = (error as RunFailed).failure;
-    return [property, message];
-  }
+  const failure = failureOf(() => checked(content, map).checks.checkAll(WHO));
+  return failure && [failure.property, failure.message];
 }
 
 test('a disk with the data after any committed entry is accepted', () => {
@@ -224,13 +219,8 @@ describe('after a batch', () => {
     const { checks, write } = checked(disk(), map);
     checks.checkAll(WHO);
     write(batch);
-    try {
-      checks.check();
-      return [];
-    } catch (error) {
-      const { property, message } = (error as RunFailed).failure;
-      return [property, message];
-    }
+    const failure = failureOf(() => checks.check());
+    return failure === undefined ? [] : [failure.property, failure.message];
   }
 
   test('a last index before the truncated index is a violation', () => {

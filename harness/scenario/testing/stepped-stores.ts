@@ -38,6 +38,13 @@ export class SteppedStores extends DrivenCluster {
     return cluster;
   }
 
+  /** Started stores, of which store 1 leads region 7. */
+  static async withLeader(stores: number, config?: Partial<AssemblyConfig>): Promise<SteppedStores> {
+    const cluster = await SteppedStores.started(stores, config);
+    await cluster.elect(1);
+    return cluster;
+  }
+
   /** A `Store` whose environment the test controls, and which drops the messages that `passes` rejects. */
   private storeClass(): typeof Store {
     const controlled = this.controlled.bind(this);

@@ -1,14 +1,13 @@
 /** Goal: a solution can use deterministic globals. For all others, it gets an error that names the replacement. */
 import { Console } from 'node:console';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { folderForFile } from '#harness/testing/fixtures';
 import { ForbiddenCall } from '#harness/workers/loader/solution-error';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-capabilities-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderForFile();
 
 interface Evaluation {
   readonly forbidden: string[];

@@ -1,24 +1,20 @@
-import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { damagedCopies } from '#harness/testing/damaged-copies';
+import { afterTest, folderForTest } from '#harness/testing/fixtures';
 
 import { CompiledFiles } from './compiled-files';
 
 test('a stored text is outdated after an edit of any file of the loader', () => {
-  const loader = mkdtempSync(join(tmpdir(), 'typekv-loader-'));
+  const loader = folderForTest();
   const name = `compiled-files-test-${process.pid}`;
-  try {
-    cpSync(__dirname, loader, { recursive: true });
-    new CompiledFiles(loader).write(name, 'text');
-    expect(new CompiledFiles(loader).read(name)).toBe('text');
-    appendFileSync(join(loader, 'syntax-tree.ts'), '// edited');
-    expect(new CompiledFiles(loader).read(name)).toBeUndefined();
-  } finally {
-    rmSync(loader, { recursive: true });
-    rmSync(join(__dirname, '..', '..', '..', '.cache', 'solution-code', name), { force: true });
-  }
+  afterTest(() => rmSync(join(__dirname, '..', '..', '..', '.cache', 'solution-code', name), { force: true }));
+  cpSync(__dirname, loader, { recursive: true });
+  new CompiledFiles(loader).write(name, 'text');
+  expect(new CompiledFiles(loader).read(name)).toBe('text');
+  appendFileSync(join(loader, 'syntax-tree.ts'), '// edited');
+  expect(new CompiledFiles(loader).read(name)).toBeUndefined();
 });
 
 test('a damaged text is not read', () => {

@@ -1,14 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { mkdtempSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { compileModule } from '#harness/workers/loader/compile';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 import type { ModuleScope } from '#harness/simulation/code-source';
+import { folderForFile, writeBelow } from '#harness/testing/fixtures';
 
-const folders: string[] = [];
-afterAll(() => folders.forEach((folder) => rmSync(folder, { recursive: true, force: true })));
+const home = folderForFile();
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 
@@ -21,12 +20,8 @@ interface Tree {
 
 /** Creates a temporary directory tree with `parts/lab1`, `parts/lab2` and `cluster`. */
 function tree(files: Files): Tree {
-  const root = mkdtempSync(join(tmpdir(), 'typekv-loader-'));
-  folders.push(root);
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, name)), { recursive: true });
-    writeFileSync(join(root, name), text);
-  }
+  const root = mkdtempSync(join(home, 'tree-'));
+  writeBelow(root, files);
   const shared: string[] = [];
   const parts = new Map(['lab1', 'lab2'].map((part) => [part, join(root, 'parts', part)]));
   const requireShared = (name: string): unknown => {

@@ -1,4 +1,5 @@
 import type { PeerInspection } from '#server/store-process/store-inspection';
+import { samplePeer } from '#server/store-process/testing/sample-peer';
 
 import { ActivityLog } from './activity-log';
 
@@ -11,20 +12,7 @@ beforeEach(() => {
 });
 
 function region(regionId: number, changes: Partial<PeerInspection> = {}): PeerInspection {
-  const stores = [1, 2, 3];
-  return {
-    regionId,
-    startKey: '',
-    endKey: '',
-    version: 1,
-    confVer: 1,
-    term: 5,
-    stores,
-    leads: true,
-    pending: [],
-    lag: [],
-    ...changes,
-  };
+  return samplePeer({ regionId, ...changes });
 }
 
 const texts = (): string[] => log.activities.map(({ text }) => text);

@@ -1,3 +1,4 @@
+import { afterTest } from '#harness/testing/fixtures';
 import type { StoreInspection } from '#server/store-process/store-inspection';
 import { MetricsCollector } from '#server/store-process/store-metrics';
 
@@ -33,20 +34,17 @@ test('a paused store delays nothing, keeps its last answer, and gets one questio
 
 test('after a break, a store that is merely busy is not called silent', async () => {
   jest.useFakeTimers();
-  try {
-    const inspect = () => new Promise<StoreInspection>((resolve) => setTimeout(resolve, 500, INSPECTION));
-    const watch = new StoreWatch({ stores: () => [{ id: 1, address: 'a:1', process: 101 }], inspect });
-    const answers: boolean[] = [];
-    for (let i = 0; i < 2; i++) {
-      const looked = watch.look();
-      // In small steps, so that promises settle between the timers.
-      for (let ms = 0; ms < 5_000; ms += 10) await Promise.resolve(jest.advanceTimersByTime(10));
-      answers.push((await looked)[0]!.answers === true);
-    }
-    expect(answers).toEqual([true, true]);
-  } finally {
-    jest.useRealTimers();
+  afterTest(() => jest.useRealTimers());
+  const inspect = () => new Promise<StoreInspection>((resolve) => setTimeout(resolve, 500, INSPECTION));
+  const watch = new StoreWatch({ stores: () => [{ id: 1, address: 'a:1', process: 101 }], inspect });
+  const answers: boolean[] = [];
+  for (let i = 0; i < 2; i++) {
+    const looked = watch.look();
+    // In small steps, so that promises settle between the timers.
+    for (let ms = 0; ms < 5_000; ms += 10) await Promise.resolve(jest.advanceTimersByTime(10));
+    answers.push((await looked)[0]!.answers === true);
   }
+  expect(answers).toEqual([true, true]);
 });
 
 test('a store of another machine is asked although no process of it is known', async () => {

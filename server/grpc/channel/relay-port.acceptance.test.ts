@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, Server, type Socket } from 'node:net';
 
+import { afterTest } from '#harness/testing/fixtures';
 import { RawPutResponse } from '#kit/wire/kvrpc';
 import { startStoreServer } from '#server/grpc/serve/serve';
 import { TestAuthority } from '#server/grpc/testing/certificates';
@@ -41,12 +42,9 @@ test.each([false, true])('visitors get no byte, and the client connects (TLS: %s
     (socket) => socket.once('connect', () => socket.resetAndDestroy()),
   ]);
   const channel = new StoreChannel({ address: server.address, security: hasTls ? authority.security() : undefined });
-  try {
-    expect((await channel.connect())?.isOpen).toBe(true);
-    expect(await received).toEqual([0, 0, 0, 0]);
-  } finally {
-    channel.close();
-    await server.stop();
-    authority.remove();
-  }
+  afterTest(() => authority.remove());
+  afterTest(() => server.stop());
+  afterTest(() => channel.close());
+  expect((await channel.connect())?.isOpen).toBe(true);
+  expect(await received).toEqual([0, 0, 0, 0]);
 });

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 
+import { afterTest } from '#harness/testing/fixtures';
 import { RawPutResponse } from '#kit/wire/kvrpc';
 
 import { GrpcRawClient } from '#server/grpc/client/grpc-raw-client';
@@ -36,11 +37,8 @@ test.each(['http_proxy', 'https_proxy', 'grpc_proxy'])('clients connect directly
   const server = await startStoreServer({ listen: '127.0.0.1:0', inspect: async () => ({}), handlers });
   process.env = { [name]: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
   const [channel, raw] = [new StoreChannel(server), new GrpcRawClient(server.address)];
-  try {
-    expect(await channel.connectWithin(30_000)).toBeDefined();
-    await raw.put({ key: Uint8Array.of(1), value: Uint8Array.of(2) });
-  } finally {
-    for (const closable of [channel, raw, proxy]) closable.close();
-    await server.stop();
-  }
+  afterTest(() => server.stop());
+  afterTest(() => [channel, raw, proxy].forEach((closable) => closable.close()));
+  expect(await channel.connectWithin(30_000)).toBeDefined();
+  await raw.put({ key: Uint8Array.of(1), value: Uint8Array.of(2) });
 });

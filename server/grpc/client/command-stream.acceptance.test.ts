@@ -74,8 +74,7 @@ test('an answer of several megabytes arrives whole, between small ones', async (
 });
 
 test('a store that stops answers the requests that it has', async () => {
-  let arrived = (): void => undefined;
-  const arrival = new Promise<void>((resolve) => (arrived = resolve));
+  const { promise: arrival, resolve: arrived } = Promise.withResolvers<void>();
   let finish = (_: string): void => undefined;
   await serve(() => {
     arrived();

@@ -7,6 +7,7 @@ import { type AddressInfo, type Socket, createServer } from 'node:net';
 import { Server } from '@grpc/grpc-js';
 import { StoreDirectory } from '#cluster/members/store-directory';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
+import { afterTest } from '#harness/testing/fixtures';
 import { Unavailable } from '#kit/unavailable';
 import { GetMembersResponse, TsoRequest, TsoResponse } from '#kit/wire/scheduler';
 import { addSchedulerService } from '#server/grpc/scheduler-service';
@@ -36,15 +37,11 @@ test('a request that hangs on a detour does not hold up direct requests to the s
   );
   const caller = connect(store.address);
   const { search } = caller.discovery!;
-  try {
-    await caller.calls.tso({ header: undefined, count: 1 });
-    void search.attempt({ storeId: 2, via: 1 }, 'tso', TsoRequest.create(), 60_000).catch(() => undefined);
-    for (const count of [2, 3, 4])
-      expect(await caller.calls.tso({ header: undefined, count })).toMatchObject({ count });
-  } finally {
-    caller.close();
-    await store.stop();
-  }
+  afterTest(() => store.stop());
+  afterTest(() => caller.close());
+  await caller.calls.tso({ header: undefined, count: 1 });
+  void search.attempt({ storeId: 2, via: 1 }, 'tso', TsoRequest.create(), 60_000).catch(() => undefined);
+  for (const count of [2, 3, 4]) expect(await caller.calls.tso({ header: undefined, count })).toMatchObject({ count });
 });
 
 test('a caller for which the scheduler is silent gets its timestamps through another store', async () => {
@@ -56,14 +53,11 @@ test('a caller for which the scheduler is silent gets its timestamps through ano
   const refusing = fake(() => Promise.reject(new Unavailable('not the scheduler')));
   const store = await serve(ofStore.discovery!.search.withForwarding(refusing));
   const caller = connect(`127.0.0.1:${(silent.address() as AddressInfo).port}`, store.address);
-  try {
-    const responses = await Promise.all([1, 2, 3].map((count) => caller.calls.tso({ header: undefined, count })));
-    expect(responses.map(({ count }) => count)).toEqual([1, 2, 3]);
-  } finally {
-    caller.close();
-    ofStore.close();
-    for (const socket of sockets) socket.destroy();
-    silent.close();
-    await Promise.all([store.stop(), scheduler.stop()]);
-  }
+  afterTest(() => Promise.all([store.stop(), scheduler.stop()]));
+  afterTest(() => silent.close());
+  afterTest(() => sockets.forEach((socket) => socket.destroy()));
+  afterTest(() => ofStore.close());
+  afterTest(() => caller.close());
+  const responses = await Promise.all([1, 2, 3].map((count) => caller.calls.tso({ header: undefined, count })));
+  expect(responses.map(({ count }) => count)).toEqual([1, 2, 3]);
 });

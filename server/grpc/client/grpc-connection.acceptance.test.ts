@@ -7,6 +7,7 @@ import { Client } from '@grpc/grpc-js';
 import { ResponseTooLarge } from '#cluster/client/request-refused';
 import { ClusterIdentity } from '#cluster/cluster-identity';
 import type { RawCalls } from '#cluster/services/store-methods';
+import { afterTest } from '#harness/testing/fixtures';
 import { bytesOf } from '#kit/bytes';
 import { NotImplemented } from '#kit/errors';
 import { Unavailable } from '#kit/unavailable';
@@ -84,16 +85,13 @@ test('one store that can be connected to is enough, also where another one stand
       [2, server.address],
     ]),
   );
-  try {
-    expect(await withoutWaiting(connection.reach(HOUR))).toBeUndefined();
-    expect(await withoutWaiting(connection.call(1, 'rawPut', request, HOUR))).toMatchObject({
-      kind: 'refused',
-      problems: [{ kind: 'silent' }],
-    });
-  } finally {
-    for (const socket of sockets) socket.destroy();
-    still.close();
-  }
+  afterTest(() => still.close());
+  afterTest(() => sockets.forEach((socket) => socket.destroy()));
+  expect(await withoutWaiting(connection.reach(HOUR))).toBeUndefined();
+  expect(await withoutWaiting(connection.call(1, 'rawPut', request, HOUR))).toMatchObject({
+    kind: 'refused',
+    problems: [{ kind: 'silent' }],
+  });
 });
 
 test('nobody there is noticed', async () => {

@@ -5,6 +5,7 @@
 import { Server } from '@grpc/grpc-js';
 import { StoreDirectory } from '#cluster/members/store-directory';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
+import { afterTest } from '#harness/testing/fixtures';
 import { Unavailable } from '#kit/unavailable';
 import { StoreState } from '#kit/wire/meta';
 import { AllocIDResponse } from '#kit/wire/scheduler';
@@ -38,17 +39,14 @@ test('a store that joined later is asked when all the others are gone; a tombsto
   ]);
   const connection = new SchedulerConnection(new StoreDirectory(addresses), { timeoutMs: 20_000 });
   const next = async (): Promise<number> => (await connection.calls.allocID({ header: undefined })).id;
-  try {
-    expect([await next(), await next()]).toEqual([1, 1]);
-    connection.directory.learn(stores);
-    askedTombstone = 0;
-    await first.stop();
-    expect(await next()).toBe(3);
-    expect(askedTombstone).toBe(0);
-  } finally {
-    connection.close();
-    await Promise.all([tombstone.stop(), later.stop()]);
-  }
+  afterTest(() => Promise.all([tombstone.stop(), later.stop()]));
+  afterTest(() => connection.close());
+  expect([await next(), await next()]).toEqual([1, 1]);
+  connection.directory.learn(stores);
+  askedTombstone = 0;
+  await first.stop();
+  expect(await next()).toBe(3);
+  expect(askedTombstone).toBe(0);
 });
 
 test("a store without the scheduler's service is passed over", async () => {
@@ -56,23 +54,17 @@ test("a store without the scheduler's service is passed over", async () => {
   const old = await runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
   const scheduler = await serve(async () => 7);
   const connection = new SchedulerConnection(new Map([old, scheduler].map(({ address }, i) => [i + 1, address])));
-  try {
-    expect((await connection.calls.allocID({ header: undefined })).id).toBe(7);
-  } finally {
-    connection.close();
-    await Promise.all([old.stop(), scheduler.stop()]);
-  }
+  afterTest(() => Promise.all([old.stop(), scheduler.stop()]));
+  afterTest(() => connection.close());
+  expect((await connection.calls.allocID({ header: undefined })).id).toBe(7);
 });
 
 test('a scheduler that always takes longer than the first timeout still answers', async () => {
   const slow = await serve(() => new Promise((resolve) => setTimeout(() => resolve(5), 150)));
   const connection = new SchedulerConnection(new Map([[1, slow.address]]), { tryTimeoutMs: 50, timeoutMs: 20_000 });
-  try {
-    expect((await connection.calls.allocID({ header: undefined })).id).toBe(5);
-  } finally {
-    connection.close();
-    await slow.stop();
-  }
+  afterTest(() => slow.stop());
+  afterTest(() => connection.close());
+  expect((await connection.calls.allocID({ header: undefined })).id).toBe(5);
 });
 
 test('a store calls its own scheduler without a socket, and asks the others if that one does not answer', async () => {
@@ -86,10 +78,7 @@ test('a store calls its own scheduler without a socket, and asks the others if t
   ]);
   const connection = new SchedulerConnection(addresses, { storeId: 1, ownCalls: () => calls, tryTimeoutMs: 50 });
   const next = async (): Promise<number> => (await connection.calls.allocID({ header: undefined })).id;
-  try {
-    expect([await next(), await next()]).toEqual([1, 2]);
-  } finally {
-    connection.close();
-    await other.stop();
-  }
+  afterTest(() => other.stop());
+  afterTest(() => connection.close());
+  expect([await next(), await next()]).toEqual([1, 2]);
 });

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { afterTest } from '#harness/testing/fixtures';
 import { bytesOf, textOf } from '#kit/bytes';
 import { RawGetRequest, RawGetResponse, RawPutResponse } from '#kit/wire/kvrpc';
 import { RaftMessage } from '#kit/wire/raft-server';
@@ -18,12 +19,8 @@ import { FRAMES_MARK, FrameSocket } from './frame-socket';
 
 const MINUTE = 60_000;
 const authority = new TestAuthority();
-const ends: (() => unknown)[] = [];
 afterAll(() => authority.remove());
-afterEach(async () => {
-  jest.restoreAllMocks();
-  for (const end of ends.splice(0).reverse()) await end();
-});
+afterEach(() => jest.restoreAllMocks());
 
 async function started(security?: Security) {
   const received: number[] = [];
@@ -43,10 +40,8 @@ async function started(security?: Security) {
   });
   const stores = new Map([[1, server.address]]);
   const connection = new GrpcConnection(stores, security && authority.security());
-  ends.push(
-    () => server.stop(),
-    () => connection.close(),
-  );
+  afterTest(() => server.stop());
+  afterTest(() => connection.close());
   await connection.reach(MINUTE);
   const get = async (key: string) => {
     const result = await connection.call(1, 'rawGet', RawGetRequest.create({ key: bytesOf(key) }), MINUTE);
@@ -84,7 +79,7 @@ describe.each([
     const security = securityOf();
     const { stores, received } = await started(security);
     const transport = new GrpcTransport(stores, { security });
-    ends.push(() => transport.close());
+    afterTest(() => transport.close());
     const startKey = bytesOf('marker');
     const send = (regionId: number) =>
       transport.send(RaftMessage.create({ regionId, startKey, toPeer: { storeId: 1 } }));
@@ -99,7 +94,7 @@ describe.each([
   test('requests for timestamps move to frames, and each gets its own answer', async () => {
     const security = securityOf();
     const scheduler = new SchedulerConnection((await started(security)).stores, security && { security });
-    ends.push(() => scheduler.close());
+    afterTest(() => scheduler.close());
     const ask = async (count: number) => (await scheduler.calls.tso(TsoRequest.create({ count }))).count;
     const marker = TsoRequest.encode(TsoRequest.create({ count: 123_456_789 })).finish();
     await untilFramed(marker, () => ask(123_456_789).catch(() => undefined));

@@ -6,6 +6,7 @@ import { EventEmitter } from 'node:events';
 
 import { VirtualClock } from '#cluster/client/transactions/testing/virtual-clock';
 import type { Caller } from '#cluster/services/caller';
+import { afterTest } from '#harness/testing/fixtures';
 import { AnswerBatch, RawGetResponse } from '#kit/wire/kvrpc';
 import { Hangup, RemoteCaller } from '#server/grpc/remote-caller';
 
@@ -80,15 +81,12 @@ test.each([
   [Infinity, 60_000],
 ])('a request with a timeout of %d ms waits in the queues of a store for %d ms', (timeoutMs, waitMs) => {
   jest.useFakeTimers();
-  try {
-    const left = jest.fn();
-    const caller = new RemoteCaller(new Hangup(), timeoutMs);
-    caller.onLeave(left);
-    jest.advanceTimersByTime(waitMs - 1);
-    expect([caller.hasLeft, left.mock.calls.length]).toEqual([false, 0]);
-    jest.advanceTimersByTime(1);
-    expect([caller.hasLeft, left.mock.calls.length]).toEqual([true, 1]);
-  } finally {
-    jest.useRealTimers();
-  }
+  afterTest(() => jest.useRealTimers());
+  const left = jest.fn();
+  const caller = new RemoteCaller(new Hangup(), timeoutMs);
+  caller.onLeave(left);
+  jest.advanceTimersByTime(waitMs - 1);
+  expect([caller.hasLeft, left.mock.calls.length]).toEqual([false, 0]);
+  jest.advanceTimersByTime(1);
+  expect([caller.hasLeft, left.mock.calls.length]).toEqual([true, 1]);
 });

@@ -65,8 +65,7 @@ test('after stop the port is free, and clients are refused; stopping again is fi
 
 test('a call in flight is answered before stop completes', async () => {
   let answer = (_response: RawGetResponse): void => undefined;
-  let arrived = (): void => undefined;
-  const arrival = new Promise<void>((resolve) => (arrived = resolve));
+  const { promise: arrival, resolve: arrived } = Promise.withResolvers<void>();
   const rawGet = () => {
     arrived();
     return new Promise<RawGetResponse>((resolve) => (answer = resolve));
@@ -83,8 +82,7 @@ test('a call in flight is answered before stop completes', async () => {
 });
 
 test('a call that never ends does not keep the server from stopping', async () => {
-  let arrived = (): void => undefined;
-  const arrival = new Promise<void>((resolve) => (arrived = resolve));
+  const { promise: arrival, resolve: arrived } = Promise.withResolvers<void>();
   const rawGet = () => {
     arrived();
     return new Promise<RawGetResponse>(() => undefined);

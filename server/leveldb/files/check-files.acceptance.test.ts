@@ -1,8 +1,8 @@
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import promises from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { folderForTest } from '#harness/testing/fixtures';
 import { crc32c } from '#kit/codec/crc32c';
 import type { WriteOptions } from '#kit/engine';
 import { contents, NO_SYNC, put, SYNC } from '#kit/engines/conformance/engine-helpers';
@@ -13,8 +13,7 @@ import { readSynced } from './synced-file';
 
 let directory: string;
 
-beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'typekv-files-'))));
-afterEach(() => rmSync(directory, { recursive: true }));
+beforeEach(() => (directory = folderForTest()));
 
 /** The first write of each database is its format record. */
 const check = (): Promise<number> => checkFiles(directory, readSynced(directory));

@@ -1,12 +1,12 @@
 /** Goal: deleted data leave the disk without further writes. Method: real files, and a short delay. */
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { ClassicLevel } from 'classic-level';
 
+import { afterTest, folderForTest } from '#harness/testing/fixtures';
 import { bytesOf } from '#kit/bytes';
 import { NO_SYNC } from '#kit/engines/conformance/engine-helpers';
 
@@ -19,12 +19,10 @@ const VALUE = randomBytes(MIB / 4);
 let directory: string;
 let engine: LevelEngine;
 
-beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'typekv-compactor-'))));
-
-afterEach(async () => {
-  jest.restoreAllMocks();
-  await engine.close();
-  rmSync(directory, { recursive: true });
+beforeEach(() => {
+  directory = folderForTest();
+  afterTest(() => engine.close());
+  afterTest(() => jest.restoreAllMocks());
 });
 
 async function open(compactsAfterMs: number): Promise<void> {

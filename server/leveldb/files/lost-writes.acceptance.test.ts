@@ -3,11 +3,11 @@
  * the states around a log switch from the files of a real database, and cut one file at a time.
  */
 import { randomBytes } from 'node:crypto';
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { folderForTest } from '#harness/testing/fixtures';
 import { bytesOf } from '#kit/bytes';
 import { crc32c } from '#kit/codec/crc32c';
 import { put, SYNC } from '#kit/engines/conformance/engine-helpers';
@@ -19,8 +19,7 @@ import { readSynced, readSyncedLog, SyncedFile } from './synced-file';
 
 let directory: string;
 
-beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'typekv-lost-'))));
-afterEach(() => rmSync(directory, { recursive: true }));
+beforeEach(() => (directory = folderForTest()));
 
 const check = (): Promise<number> => checkFiles(directory, readSynced(directory));
 

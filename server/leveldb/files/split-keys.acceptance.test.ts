@@ -4,11 +4,10 @@
  * checksums yet, so the engine also migrates them.
  */
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 
 import { ClassicLevel } from 'classic-level';
+
+import { folderForTest } from '#harness/testing/fixtures';
 
 import { LevelEngine } from '../level-engine';
 import { killMigration } from '../testing/old-database';
@@ -22,8 +21,7 @@ const KEY = `k${randomBytes(8_000).toString('hex')}`;
 
 let directory: string;
 
-beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'typekv-split-'))));
-afterEach(() => rmSync(directory, { recursive: true }));
+beforeEach(() => void (directory = folderForTest()));
 
 async function withLevel<Result>(use: (database: ClassicLevel) => Promise<Result>): Promise<Result> {
   const database = new ClassicLevel(directory, { maxFileSize: TABLE_BYTES, compression: false });

@@ -2,13 +2,13 @@
  * Goal: recovery finds all data that survived. Method: copy the disks of a cluster that an earlier release wrote,
  * delete some of them, and run the recovery.
  */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { TRANSACTION_PREFIX } from '#cluster/keys/key-ranges';
 import { SchedulerDisk } from '#cluster/scheduler/scheduler-disk';
 import { contentOf } from '#cluster/store/testing/driven-cluster';
+import { folderForTest } from '#harness/testing/fixtures';
 import { RELEASED_FILES } from '#harness/testing/released-files';
 import { bytesOf } from '#kit/bytes';
 import type { WriteOperation } from '#kit/engine';
@@ -28,11 +28,9 @@ import { planRecovery } from './recover-cluster';
 let directory: string;
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'typekv-recovery-'));
+  directory = folderForTest();
   RELEASED_FILES.of('second').restore(directory, 'data');
 });
-
-afterEach(() => rmSync(directory, { recursive: true }));
 
 const lose = (storeId: number): void => rmSync(join(directory, `store-${storeId}`), { recursive: true });
 

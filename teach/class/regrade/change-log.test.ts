@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 import { parse } from 'csv-parse/sync';
 
-import { makeTemporaryFolder, removeFolder } from '#server/system/files';
+import { folderForTest } from '#harness/testing/fixtures';
 import type { SubmissionResult } from '#teach/class/results';
 import { sampleClass } from '#teach/class/testing/sample-class';
 
@@ -94,8 +94,7 @@ test('the cause names the files that the instructor has chosen, without their fo
 
 describe('a log that a spreadsheet has saved', () => {
   let folder: string;
-  beforeEach(() => (folder = makeTemporaryFolder('typekv-log-')));
-  afterEach(() => removeFolder(folder));
+  beforeEach(() => (folder = folderForTest()));
 
   const [first, second] = [linesFor({}, { score: 8.5 }), linesFor({ score: 8.5 }, { score: 9.5 }, 1)];
   const read = (): Buffer => readFileSync(join(folder, CHANGE_LOG));

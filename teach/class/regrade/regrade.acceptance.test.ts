@@ -2,13 +2,13 @@
  * Goal: a run into a folder with results loses no row, doubles none, and never mixes rules. Method: the steps of
  * `class` on small folders, with a grade that gives each hand-in as many points as its file has bytes.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
 import { VERSION } from '#grader/version';
+import { folderForTest, writeBelow } from '#harness/testing/fixtures';
 import { type SubmissionChange, changesSince } from '#teach/class/changes';
 import { ClassFolder } from '#teach/class/class-folder';
 import { classOptions } from '#teach/class/jobs/class-options';
@@ -28,12 +28,10 @@ import { findRows } from './same-student';
 import { CLASS_RECORD, type SavedRow } from './saved-class';
 
 let home: string;
-beforeEach(() => (home = mkdtempSync(join(tmpdir(), 'typekv-test-'))));
-afterEach(() => rmSync(home, { recursive: true }));
+beforeEach(() => (home = folderForTest()));
 
 function write(path: string, text: string): string {
-  mkdirSync(dirname(join(home, path)), { recursive: true });
-  writeFileSync(join(home, path), text);
+  writeBelow(home, { [path]: text });
   return join(home, path);
 }
 

@@ -1,22 +1,21 @@
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
 import { select } from '#grader/run/plan/plan';
+import { folderForFile } from '#harness/testing/fixtures';
 import { sampleClass } from '#teach/class/testing/sample-class';
 
 import { readEarlierTerms } from './earlier-terms';
 
 const HAND_INS = join(__dirname, 'testing', 'solutions');
 const selection = select({ parts: ['lab1'], seedBase: 1 }, EDITION);
-const term = mkdtempSync(join(tmpdir(), 'typekv-test-'));
+const term = folderForFile();
 const results = join(term, 'lab1');
 beforeAll(() => {
   cpSync(join(HAND_INS, 'flat'), join(results, 'submissions', 'ada', 'labs'), { recursive: true });
   writeFileSync(join(results, 'class.json'), JSON.stringify(sampleClass));
 });
-afterAll(() => rmSync(term, { recursive: true }));
 
 test('an earlier term can be a folder of results, a folder of such folders, or hand-ins', async () => {
   const { code, remarks } = await readEarlierTerms([results, term, HAND_INS], { selection });

@@ -1,9 +1,6 @@
 /** Goal: no graded code escapes the search for copies. Method: read a solution that has its code in many files. */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-
 import { EDITION } from '#grader/catalogue/course';
-import { makeTemporaryFolder } from '#server/system/files';
+import { folderForFile, writeBelow } from '#harness/testing/fixtures';
 
 import { readCode } from './read-code';
 
@@ -23,14 +20,10 @@ const FILES = {
   'unused.ts': '',
 };
 
-const folder = makeTemporaryFolder('typekv-code-');
+const folder = folderForFile();
 beforeAll(() => {
-  for (const [path, text] of Object.entries(FILES)) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), text);
-  }
+  writeBelow(folder, FILES);
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const UNCLAIMED = ['lab2a/for-store.ts', 'lab2a/loose.ts'];
 const OF_ELECTION = ['lab2a/ready.ts', 'lab2a/timer.d.ts', 'lab2a/votes/index.ts', 'shared/terms.ts'];

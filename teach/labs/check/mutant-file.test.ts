@@ -1,13 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { makeTemporaryFolder, removeFolder } from '#server/system/files';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { readMutant } from './mutant-file';
 
-const folder = makeTemporaryFolder('typekv-mutant-');
+const folder = folderForFile();
 beforeAll(() => writeFileSync(join(folder, 'a.ts'), 'if (a)\n    send(1);\nsend(2);\n'));
-afterAll(() => removeFolder(folder));
 
 function apply(text: string): string[] {
   writeFileSync(join(folder, 'bug.yml'), text);

@@ -1,27 +1,25 @@
 /** Goal: any Markdown becomes a safe page whose links work. Method: render the page of a tiny lab in a folder. */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { pageFor } from '#cli/docs/edition-page';
 import { type LabPage, withLabPages } from '#cli/docs/lab-pages';
 import { SIDEBAR_FILE, pageTemplate } from '#cli/docs/page-template';
 import { Course } from '#grader/catalogue/course';
-import { makeTemporaryFolder } from '#server/system/files';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { findLab } from '../lab-folder';
 import { pageProblems, renderLabPages } from './lab-pages';
 
-let root: string;
+const root = folderForFile();
 const write = (path: string, content: string): void => writeFileSync(join(root, 'gossip', path), content);
 
 beforeAll(() => {
-  root = makeTemporaryFolder('typekv-lab-page-');
   mkdirSync(join(root, 'gossip', 'solution'), { recursive: true });
   for (const path of ['tests.ts', 'solution/node.ts', 'solution/helper.ts', 'solution/plan.svg']) write(path, 'SECRET');
   write('a ring.svg', '<svg/>');
   write('large.png', 'x'.repeat(2 ** 20 + 1));
 });
-afterAll(() => rmSync(root, { recursive: true }));
 
 /** The text begins in line 3. */
 function courseWith(text: string): Course {

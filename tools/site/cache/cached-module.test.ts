@@ -1,10 +1,11 @@
 /** Goal: a cached result is never stale. Method: a module in a temporary folder, whose results differ at every call. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 
 import { cacheFolder } from '#grader/cache-folder';
 import { PROJECT_ROOT } from '#grader/root';
+import { writeBelow } from '#harness/testing/fixtures';
 
 import { CachedModule } from './cached-module';
 
@@ -21,10 +22,7 @@ export function table(word: string) {
 
 let root: string;
 
-function write(path: string, text: string): void {
-  mkdirSync(dirname(join(root, path)), { recursive: true });
-  writeFileSync(join(root, path), text);
-}
+const write = (path: string, text: string): void => writeBelow(root, { [path]: text });
 
 /** Calls the module as a new build does. */
 function table(word = 'a'): unknown {

@@ -1,4 +1,4 @@
-import { RunFailed } from '#harness/verdict/verdict';
+import { failureOf } from '#harness/testing/failure-of';
 import { refusal, success } from '#kit/store/command';
 import { epochNotMatch, staleCommand } from '#kit/store/region-errors';
 import type { RaftCmdResponse } from '#kit/wire/raft-command';
@@ -15,13 +15,8 @@ function answered(response: RaftCmdResponse, mayTakeEffect = true): FakeCallback
 
 /** `undefined` if the expectation holds. */
 function isUnsafe(expectation: () => void): boolean | undefined {
-  try {
-    expectation();
-    return undefined;
-  } catch (error) {
-    if (!(error instanceof RunFailed)) throw error;
-    return error.failure.unsafe === true;
-  }
+  const failure = failureOf(expectation);
+  return failure && failure.unsafe === true;
 }
 
 test('success is unsafe unless the command has taken effect', () => {

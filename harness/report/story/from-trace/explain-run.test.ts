@@ -6,6 +6,8 @@ import type { FailedRun } from './subject';
 
 type Event = readonly [actor: string, kind: string, data?: object];
 
+const SLOW_DISK = { label: 'the disk is slow', kind: 'slow disk', actors: ['store 1'] } as const;
+
 function explain(events: readonly Event[], run: Partial<FailedRun> = {}) {
   const { story, clauseStep } = explainRun({
     verdict: 'violation',
@@ -234,24 +236,12 @@ test('a slow disk is no step if only the note of a clause comes before its end',
     { at: 1, actor: 'store 1', kind: 'clause', data: {} },
     { at: 9, actor: 'store 1', kind: 'call', data: { what: 'get' } },
   ] as ReportEvent[];
-  const slow = {
-    label: 'the disk is slow',
-    kind: 'slow disk',
-    actors: ['store 1'],
-    fromMicros: 2,
-    toMicros: 3,
-  } as const;
+  const slow = { ...SLOW_DISK, fromMicros: 2, toMicros: 3 };
   expect(explain([], { events, faults: [slow] }).steps).not.toContain('The disk is slow.');
 });
 
 test('beside a clause, a slow disk and an unanswered write that a crash has undone are minor steps', () => {
-  const slow = {
-    label: 'the disk is slow',
-    kind: 'slow disk',
-    actors: ['store 1'],
-    fromMicros: 0,
-    toMicros: 2,
-  } as const;
+  const slow = { ...SLOW_DISK, fromMicros: 0, toMicros: 2 };
   const events: Event[] = [
     ['store 1', 'clause'],
     ...arrives(1, 'put'),

@@ -1,13 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 
+import { folderForFile, writeBelow } from '#harness/testing/fixtures';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 
 import { SharedModules } from './shared-modules';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-shared-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderForFile();
 
 const WATCHER = { forbidden: () => undefined, output: () => undefined };
 const KIT = {
@@ -18,10 +17,7 @@ const KIT = {
 
 function write(files: Record<string, string>): string {
   const root = mkdtempSync(join(folder, 'root-'));
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, name)), { recursive: true });
-    writeFileSync(join(root, name), text);
-  }
+  writeBelow(root, files);
   return root;
 }
 

@@ -3,7 +3,7 @@ import { throws } from 'node:assert/strict';
 
 import * as fc from 'fast-check';
 
-import type { RunFailed } from '#harness/verdict/verdict';
+import { failureOf } from '#harness/testing/failure-of';
 
 import { BatchHistory, type RecordedBatch } from './batch-history';
 import { INVALID_BATCH_VALUE, type Value, numberedKeys } from './shape';
@@ -52,12 +52,8 @@ test('a recovered content is accepted exactly if a prefix with all durable batch
 
 test('a wrong value after open is harm, unless it comes from an invalid batch that was not refused', () => {
   const isHarm = (value: Value): boolean | undefined => {
-    try {
-      new BatchHistory().checkRecovered(new Map([[KEYS[0]!, value]]));
-      return undefined;
-    } catch (error) {
-      return (error as RunFailed).failure.unsafe === true;
-    }
+    const failure = failureOf(() => new BatchHistory().checkRecovered(new Map([[KEYS[0]!, value]])));
+    return failure && failure.unsafe === true;
   };
   expect([undefined, Uint8Array.of(1), INVALID_BATCH_VALUE].map(isHarm)).toEqual([undefined, true, false]);
 });
