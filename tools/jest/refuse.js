@@ -28,8 +28,7 @@ exports.refuseTimeoutArguments = function refuseTimeoutArguments() {
 function withoutTimeout(declare, position) {
   /** @param {unknown[]} values */
   const checked = (...values) => {
-    if (values[position] !== undefined)
-      throw new Error('A timeout as an argument has no effect. Call jest.setTimeout.');
+    if (values[position] !== undefined) throw new Error('A timeout as an argument has no effect. Split the test.');
     declare(...values);
   };
   return Object.assign(checked, declare);

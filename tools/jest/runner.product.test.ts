@@ -218,7 +218,7 @@ const HIDDEN_FAILURES_IN_NODE = {
 
 test.each([
   ['unit', '.test.ts', HIDDEN_FAILURES_IN_NODE],
-  ['sandboxed', '.sandboxed.test.ts', HIDDEN_FAILURES],
+  ['sandboxed', '.sandboxed.test.ts', { ...HIDDEN_FAILURES, timeout: `jest.setTimeout(1000); ${PASSING}` }],
 ])('in the project %s, each hidden failure fails its own file and no other', async (project, ending, failures) => {
   const faulty = Object.entries(failures).map(([name, text]) => [name + ending, text] as const);
   // jest starts with the largest file, so this one is between the others.

@@ -17,7 +17,12 @@ const file = expect.getState().testPath ?? '';
 const endTiming = startTiming(file);
 
 // jest's timeout counts wall time, and cannot interrupt a loop. So the watchdog replaces it.
-jest.setTimeout(2 ** 31 - 1);
+const NEVER_MS = 2 ** 31 - 1;
+jest.setTimeout(NEVER_MS);
+afterAll(() => {
+  if (Reflect.get(globalThis, Symbol.for('TEST_TIMEOUT_SYMBOL')) !== NEVER_MS)
+    throw new Error("jest.setTimeout does not reach the watchdog in jest's sandbox. Split the test.");
+});
 watchStep(relative('.', file), TIMEOUT_MS);
 beforeEach(() => watchStep(`${relative('.', file)} › ${expect.getState().currentTestName}`, TIMEOUT_MS));
 

@@ -27,6 +27,9 @@ Error.stackTraceLimit = 100;
 // An error in an explanation must fail our tests. See grader/run/explain/omissions.ts.
 process.env.TYPEKV_STRICT = '1';
 
+// A jest that a test starts is no part of this run.
+delete process.env.TEST_TIMES;
+
 useCondition('reference');
 registerHooks({ load });
 
