@@ -104,6 +104,16 @@ test('reads that arrive during a round share the next one', () => {
   expect(group.sent.filter(({ msgType }) => msgType === MessageType.MsgHeartbeat)).toHaveLength(4);
 });
 
+test('rounds of reads do not postpone the periodic heartbeats', () => {
+  const group = new Group([1, 2], { heartbeatTicks: 3 });
+  const heartbeatsPerTick = Array.from({ length: 6 }, () => {
+    group.read(1);
+    group.node(1).tick();
+    return group.node(1).takeMessages().length;
+  });
+  expect(heartbeatsPerTick).toEqual([0, 0, 1, 0, 0, 1]);
+});
+
 test('a leader that was replaced does not read, and drops what waits', () => {
   const group = new Group();
   group.passes = without(1);

@@ -57,7 +57,7 @@ export class RaftNode {
 
   /** Advances time by one tick. */
   tick(): void {
-    this.process(() => tick(this.#state));
+    this.process(() => tick(this.#state), { isTick: true });
   }
 
   /**
@@ -68,7 +68,7 @@ export class RaftNode {
   tickWithoutCampaign(): boolean {
     const { role, electionElapsed, electionTimeout } = this.#state;
     const hasTimedOut = role !== 'leader' && electionElapsed + 1 >= electionTimeout;
-    this.process(() => (role === 'leader' ? tickLeader(this.#state) : tickFollower(this.#state)));
+    this.process(() => (role === 'leader' ? tickLeader(this.#state) : tickFollower(this.#state)), { isTick: true });
     return hasTimedOut && this.mayCampaign();
   }
 
@@ -115,9 +115,13 @@ export class RaftNode {
   /**
    * Runs `act`, which handles one event, and then the steps that any event can cause: a new leader starts its term, a
    * leader sends snapshots, and waiting reads continue. Fills in the sender and the term of all new messages.
+   *
+   * A round of ReadIndex sends heartbeats, but must not restart the heartbeat timer. A leader repeats lost appends only
+   * for the responses that go to `step`, and a host may pass those of a round to `stepExpedited`. So without periodic
+   * heartbeats, a follower would never catch up during constant reads. lab5b may begin a round in any event.
    */
-  private process(act: () => void): void {
-    const { role, term } = this.#state;
+  private process(act: () => void, { isTick = false } = {}): void {
+    const { role, term, heartbeatElapsed } = this.#state;
     const isOtherTerm = (): boolean => this.#state.role !== role || this.#state.term !== term;
     this.stamped(() => {
       this.#quorum.committing(this.#state, () => {
@@ -128,7 +132,10 @@ export class RaftNode {
       if (this.isSnapshotNeeded()) this.#quorum.sendSnapshots(this.#state);
       if (!this.#state.config.readsWithoutLog) return;
       if (role === 'leader' && isOtherTerm()) dropReads(this.#state);
-      if (this.#state.role === 'leader') this.#quorum.confirming(this.#state, () => continueReads(this.#state));
+      if (this.#state.role !== 'leader') return;
+      const timer = isTick || isOtherTerm() ? this.#state.heartbeatElapsed : heartbeatElapsed;
+      this.#quorum.confirming(this.#state, () => continueReads(this.#state));
+      this.#state.heartbeatElapsed = timer;
     });
   }
 

@@ -1,10 +1,7 @@
-import type { Peer, PeerDriver } from '#cluster/store/peer';
-import type { StorePolicies } from '#cluster/store/policies';
 import { makeEntry, makeMessage } from '#kit/raft/message';
 import { type Message, MessageType } from '#kit/wire/raft';
-import type { RaftMessage } from '#kit/wire/raft-server';
 
-import { sendEarly, type SendingPeer, withEarlyMessages } from './early-messages';
+import { sendEarly, type SendingPeer } from './early-messages';
 import { sendExpeditedHeartbeats } from './writes/expedited-heartbeats';
 import { mergeAppends } from './writes/merge-appends';
 import { sendPipelinedAppends } from './writes/pipelined-appends';
@@ -57,31 +54,4 @@ test.each<[string, (peer: SendingPeer) => void]>([
 ])('%s commits only durable entries, and does not leave before its term is durable', (_, send) => {
   expect(commitsSent(send)).toEqual([3]);
   expect(commitsSent(send, 1)).toEqual([]);
-});
-
-test.each<[string, (tick: number) => number, number[]]>([
-  ['is stuck', () => 0, [11, 21]],
-  ['is behind, but advances', (tick) => tick, []],
-  ['has the whole log', () => 100, []],
-])('during constant reads, only a stuck follower gets repeated appends: one that %s', (_, matchAt, expected) => {
-  let tick = 0;
-  const inspect = (): object => ({
-    term: 2,
-    persisted: { term: 2 },
-    messages: [],
-    progress: new Map([[12, { match: matchAt(tick) }]]),
-    log: { stable: 100 },
-    config: { electionTicks: 10 },
-  });
-  const peer = { raft: { inspect, stepExpedited() {}, takeMessagesFrom: () => [] } } as unknown as Peer;
-  const ordinary: number[] = [];
-  const inner = { receive: () => ordinary.push(tick), tick() {} } as unknown as PeerDriver;
-  const policies = { peers: { drive: () => inner } } as unknown as StorePolicies;
-  const driver = withEarlyMessages(policies).peers.drive(peer, inner);
-  const message = makeMessage(MessageType.MsgHeartbeatResponse, 11, { from: 12, context: Uint8Array.of(1) });
-  while (++tick <= 25) {
-    driver.tick();
-    driver.receive({ message, early: true } as RaftMessage);
-  }
-  expect(ordinary).toEqual(expected);
 });

@@ -9,7 +9,6 @@ import type { StorePolicies } from '#cluster/store/policies';
 import { type Message, MessageType } from '#kit/wire/raft';
 
 import { override } from './override';
-import { StalledFollowers } from './reads/stalled-followers';
 
 export type SendingPeer = Pick<Peer, 'raft' | 'outbox'>;
 
@@ -48,20 +47,13 @@ export function sendEarly(peer: SendingPeer, step: () => void): void {
 /** Lets peers receive `early` messages. The messages that they cause are sent early, too. */
 export function withEarlyMessages(inner: StorePolicies): StorePolicies {
   return override(inner, {
-    driver(peer, driver) {
-      const stalls = new StalledFollowers(peer);
-      return {
-        receive(envelope) {
-          const { message, early } = envelope;
-          if (!early || message === undefined || stalls.needsAppend(message)) driver.receive(envelope);
-          else if (message.msgType === MessageType.MsgHeartbeat) sendEarly(peer, () => driver.receive(envelope));
-          else sendEarly(peer, () => peer.raft.stepExpedited(message));
-        },
-        tick() {
-          stalls.tick();
-          driver.tick();
-        },
-      };
-    },
+    driver: (peer, driver) => ({
+      receive(envelope) {
+        const { message, early } = envelope;
+        if (!early || message === undefined) driver.receive(envelope);
+        else if (message.msgType === MessageType.MsgHeartbeat) sendEarly(peer, () => driver.receive(envelope));
+        else sendEarly(peer, () => peer.raft.stepExpedited(message));
+      },
+    }),
   });
 }

@@ -1,6 +1,6 @@
 /**
- * A follower misses the last append, while reads never pause. Their rounds of ReadIndex replace the leader's ordinary
- * heartbeats, and the follower must still catch up.
+ * A follower misses the last append, while reads never pause. The responses to their rounds of ReadIndex repeat no
+ * append, so the follower catches up only if the leader still sends its periodic heartbeats.
  */
 import { productionConfig, raftFeatures } from '#cluster/profiles';
 import { startRegions } from '#grader/parts/scenarios/regions/simulate-regions';
