@@ -96,7 +96,7 @@ export class ScreenMaker {
     execArgv: ['-r', TYPESCRIPT_HOOK],
     env: { ...process.env, [STRICT_VARIABLE]: '1' },
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-  });
+  }).once('exit', () => discardFiles(this.folder));
   private readonly answers = on(this.child, 'message', { close: ['exit'] });
 
   async make(name: string): Promise<Screen> {
@@ -112,8 +112,8 @@ export class ScreenMaker {
   }
 
   close(): void {
-    this.child.kill();
-    discardFiles(this.folder);
+    // The process then ends its workers, and exits.
+    if (this.child.connected) this.child.disconnect();
   }
 
   private async examText(part: string): Promise<string> {
