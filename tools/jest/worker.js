@@ -21,6 +21,9 @@ const { project, stopWatching, watchStep } = require('./watchdog.js');
 /** @typedef {{ result: Parameters<OnTestSuccess>[1] } | { error: Parameters<OnTestFailure>[1] }} Outcome */
 /** @typedef {Outcome & { hasPassed: boolean }} Report */
 
+/** How long the timers, sockets and processes of a file may outlive its last test. */
+const LEFTOVER_MS = 45_000;
+
 // As in jest's own environment.
 Error.stackTraceLimit = 100;
 
@@ -40,7 +43,7 @@ process.on('message', async (/** @type {Task} */ task) => {
   const outcome = await runFile(task, timeoutMs);
   // A failed test may have skipped its cleanup. Waiting for that would only replace its message with a timeout.
   const hasPassed = 'result' in outcome && outcome.result.numFailingTests === 0;
-  if (hasPassed) await waitUntilIdle(relative(process.cwd(), task.path), timeoutMs);
+  if (hasPassed) await waitUntilIdle(relative(process.cwd(), task.path), Math.min(timeoutMs, LEFTOVER_MS));
   endTiming(hasPassed ? 'passed' : 'failed');
   process.send?.({ ...outcome, hasPassed });
 });
