@@ -12,7 +12,7 @@ import { COURSE_PARTS } from '#kit/parts';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 import { evenSample } from '#tools/mutation-testing/explanations/choose-mutants';
 
-import { TICKS_PER_SECOND, sampleTree } from './process-tree';
+import { sampleTree } from '../jest/process-times.js';
 
 export interface FailingGrade {
   /** The id of the mutant. */
@@ -138,14 +138,14 @@ export class FailingGradesBench {
     // An abort is reported as an error, before the process closes.
     child.on('error', () => undefined);
     // A grade does not wait for the workers that it kills, so the system does not add their times to its own.
-    const ticks = new Map<number, number>();
-    const sampling = setInterval(() => sampleTree(child.pid!, ticks), SAMPLE_MS);
+    const seconds = new Map<number, number>();
+    const sampling = setInterval(() => sampleTree(child.pid!, seconds), SAMPLE_MS);
     const code = await (this.running = new Promise((resolve) => child.on('close', resolve)));
     clearInterval(sampling);
     signal.throwIfAborted();
     const expected = mutant.edits.length === 0 ? EXIT.pass : EXIT.pointsLost;
     assert(code === expected, `the grade of ${mutant.id} ended with ${String(code)} instead of ${expected}`);
-    return [...ticks.values()].reduce((sum, each) => sum + each, 0) / TICKS_PER_SECOND;
+    return seconds.values().reduce((sum, each) => sum + each, 0);
   }
 }
 

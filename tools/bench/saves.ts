@@ -18,9 +18,9 @@ import { assert } from '#kit/assert';
 import { decodeText } from '#kit/decode-text';
 import { makeTemporaryFolder, removeFolder } from '#server/system/files';
 
+import { sampleTree } from '../jest/process-times.js';
 import { median } from './comparison';
 import { type GradedMutant, chooseMutants } from './failing-grades';
-import { sampleTree } from './process-tree';
 
 export interface SaveTime {
   /** The id of the mutant. */
@@ -96,8 +96,8 @@ export function secondsUntilShown(frames: readonly Frame[]): number | undefined 
   return (failures.find(({ text }) => /FAILED[^]*\.ts:\d+/.test(text)) ?? failures[0])?.seconds;
 }
 
-/** A watch is idle if all its processes together use at most this many hundredths of a second in half a second. */
-const [IDLE_TICKS, IDLE_MS] = [3, 500];
+/** A watch is idle if all its processes together use at most this much processor time in half a second. */
+const [IDLE_SECONDS, IDLE_MS] = [0.035, 500];
 
 /** A watch that stands at the task whose test kills a mutant. */
 class Watch {
@@ -139,12 +139,11 @@ class Watch {
 
   /** Waits until a failure is shown, and all work after it is done. */
   async idle(signal: AbortSignal): Promise<void> {
-    const ticks = new Map<number, number>();
+    const seconds = new Map<number, number>();
     for (let before = -Infinity, quiet = 0; quiet < 2 || secondsUntilShown(this.frames) === undefined;) {
       await sleep(IDLE_MS, undefined, { signal });
-      sampleTree(this.child.pid!, ticks);
-      const now = [...ticks.values()].reduce((sum, each) => sum + each, 0);
-      quiet = now - before <= IDLE_TICKS ? quiet + 1 : 0;
+      const now = sampleTree(this.child.pid!, seconds);
+      quiet = now - before <= IDLE_SECONDS ? quiet + 1 : 0;
       before = now;
       assert(quiet < 20, `the watch is idle, but shows no failure:\n${this.screen}`);
     }

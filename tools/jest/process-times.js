@@ -1,5 +1,5 @@
 'use strict';
-/** What Linux knows about the time of this process and its descendants. Other systems do not have these files. */
+/** What Linux knows about the time of a process and its descendants. Other systems do not have these files. */
 const { readFileSync, readdirSync } = require('node:fs');
 
 const TICKS_PER_SECOND = 100;
@@ -14,10 +14,30 @@ function processorSeconds() {
  * The processor time of the children for whose end a process has waited.
  * @param {number} pid
  */
-function secondsOfChildren(pid) {
-  // The second field is the program's name in parentheses. Fields 16 and 17 are the times of the children.
-  const fields = /\) (?:\S+ ){13}(\d+) (\d+)/.exec(read(`/proc/${pid}/stat`)) ?? [];
-  return (Number(fields[1] ?? 0) + Number(fields[2] ?? 0)) / TICKS_PER_SECOND;
+const secondsOfChildren = (pid) => secondsInStat(pid, 16) ?? 0;
+
+/**
+ * Notes the processor time of a process and of each descendant, and returns the sum of all that were ever noted.
+ * @param {number} pid
+ * @param {Map<number, number>} noted the seconds of each process, by its id
+ */
+function sampleTree(pid, noted) {
+  noted.set(pid, secondsInStat(pid, 14) ?? noted.get(pid) ?? 0);
+  for (const child of childrenOf(pid, pid)) sampleTree(child, noted);
+  return noted.values().reduce((sum, each) => sum + each);
+}
+
+/**
+ * The sum of a user time and the system time after it, unless the process has ended. See `proc_pid_stat(5)`.
+ * @param {number} pid
+ * @param {number} field the number of the user time's field
+ */
+function secondsInStat(pid, field) {
+  const stat = read(`/proc/${pid}/stat`);
+  if (stat === '') return undefined;
+  // The second field is the program's name in parentheses, and can contain spaces.
+  const fromThird = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return (Number(fromThird[field - 3]) + Number(fromThird[field - 2])) / TICKS_PER_SECOND;
 }
 
 /** @typedef {{ pid: number, runningMs: number, queuedMs: number }} Thread `queuedMs` is its wait for a core. */
@@ -31,11 +51,13 @@ function threadsBelow(pid, threads = new Map()) {
   for (const id of unlessGone(() => readdirSync(`/proc/${pid}/task`), [])) {
     const [runningNs = 0, queuedNs = 0] = read(`/proc/${pid}/task/${id}/schedstat`).split(' ').map(Number);
     threads.set(id, { pid, runningMs: runningNs / 1e6, queuedMs: queuedNs / 1e6 });
-    for (const child of read(`/proc/${pid}/task/${id}/children`).match(/\d+/g) ?? [])
-      threadsBelow(Number(child), threads);
+    for (const child of childrenOf(pid, Number(id))) threadsBelow(child, threads);
   }
   return threads;
 }
+
+/** @type {(pid: number, thread: number) => number[]} */
+const childrenOf = (pid, thread) => read(`/proc/${pid}/task/${thread}/children`).match(/\d+/g)?.map(Number) ?? [];
 
 /** @param {string} file */
 const read = (file) => unlessGone(() => readFileSync(file, 'utf8'), '');
@@ -54,4 +76,4 @@ function unlessGone(action, otherwise) {
   }
 }
 
-module.exports = { processorSeconds, secondsOfChildren, threadsBelow, unlessGone };
+module.exports = { processorSeconds, sampleTree, secondsOfChildren, threadsBelow, unlessGone };
