@@ -1,4 +1,5 @@
 import { FIRST_ALLOCATED_ID } from '#cluster/scheduler-group/group-region';
+import { TypeKVError } from '#kit/errors';
 import { quantity } from '#kit/quantity';
 import { StoreState } from '#kit/wire/meta';
 import { ClusterError } from '#server/system/cluster-error';
@@ -22,6 +23,9 @@ const INTERVAL_MS = 500;
 /** How long to wait for regions to elect leaders. It is more than an election takes on a busy machine. */
 const ELECTIONS_MS = 10_000;
 
+/** How long a call to the scheduler may take. It outlasts several elections, and the pauses of a busy machine. */
+const SCHEDULER_MS = 30_000;
+
 /** Adds stores to a running cluster, and removes them. */
 export class StoreChanges {
   private scheduler: SchedulerAccess | undefined;
@@ -33,6 +37,7 @@ export class StoreChanges {
   constructor(
     private readonly cluster: LocalCluster,
     private readonly events: StoreChangesEvents,
+    private readonly schedulerMs = SCHEDULER_MS,
   ) {}
 
   /**
@@ -79,7 +84,11 @@ export class StoreChanges {
       if (neighbour !== undefined && !this.cluster.addresses.has(storeId))
         checkReplacement(status, old, neighbour.machine!);
       const added = await this.addNow();
-      await this.retire(storeId);
+      await this.retire(storeId).catch((error: Error) => {
+        throw new ClusterError(
+          `store ${added} was added, but ${error.message}\nTo finish, run: npx typekv cluster remove-store ${storeId}`,
+        );
+      });
       return added;
     });
   }
@@ -146,6 +155,7 @@ export class StoreChanges {
     const security = securityOf(this.cluster.record);
     return (this.scheduler ??= new SchedulerAccess(allAddresses(this.cluster.record), {
       cluster: identityOf(this.cluster.record),
+      timeoutMs: this.schedulerMs,
       seeds: async () => allAddresses(this.cluster.record),
       ...(security && { security }),
     }));
@@ -153,11 +163,17 @@ export class StoreChanges {
 
   private async record(id: number, address: string, state: StoreState): Promise<void> {
     const { client } = this.access();
-    try {
-      await client.putStore({ ...(await client.getStore(id)), id, address, state });
-    } catch (error) {
-      throw new ClusterError(`the scheduler does not answer, and nothing was changed: ${(error as Error).message}`);
-    }
+    const stays = (error: Error): never => {
+      throw new ClusterError(`store ${id} was not removed: ${error.message}`);
+    };
+    const store = await client.getStore(id).catch(stays);
+    await client.putStore({ ...store, id, address, state }).catch((error: Error) => {
+      if (error instanceof TypeKVError && error.code === 'InvalidArgument') stays(error);
+      // The scheduler may have recorded the change without answering.
+      throw new ClusterError(
+        `store ${id} may be leaving or not: ${error.message}\nnpx typekv cluster status shows it.`,
+      );
+    });
   }
 
   /** Ends the processes of leaving stores as soon as they have no regions. */
