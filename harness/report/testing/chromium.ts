@@ -22,6 +22,8 @@ const CHROMIUM = {
     '--disable-background-networking',
     '--disable-component-update',
     '--disable-sync',
+    // Chromium can drop a scrolling key that is pressed just as the animation of the previous one ends.
+    '--disable-smooth-scrolling',
   ],
 };
 
