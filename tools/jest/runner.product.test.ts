@@ -145,9 +145,10 @@ test('the table of a run has the time of a file with its processes, and only pas
     const pid = execFileSync('sh', ['-c', 'node -e "$0" & echo $!', ${code}]);
     while (require('node:fs').existsSync('/proc/' + Number(pid)));
   });`;
-  await runJestWith(ACCEPTANCE, { 'a.acceptance.test.ts': busy, 'b.acceptance.test.ts': FAILING }, table);
+  const files = { 'b.acceptance.test.ts': FAILING, 'c.acceptance.test.ts': 'process.exit();' };
+  await runJestWith(ACCEPTANCE, { 'a.acceptance.test.ts': busy, ...files }, table);
   const lines = [...readTimes(table)].filter(([path]) => path !== undefined);
-  expect(lines.map(([, { result }]) => result)).toEqual(['passed', 'failed']);
+  expect(lines.map(([, { result }]) => result)).toEqual(['passed', 'failed', 'begun']);
   expect(lines[0]![1].processorSeconds).toBeGreaterThanOrEqual(1);
 
   writeFileSync(table, '1\t1\tpassed\ttests/workflows.test.ts\n1\t1\tfailed\ttests/compare-and-swap.test.ts\n');

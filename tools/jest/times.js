@@ -1,7 +1,7 @@
 'use strict';
 /**
- * Tables with one line per test file. The columns are the processor time and the wall time in seconds, the result, and
- * the path. `.ci/run` names the table of its run in the variable `TEST_TIMES`. `times.tsv` is that of an earlier run.
+ * Tables of test files. The columns are the processor time and the wall time in seconds, the result, and the path.
+ * `.ci/run` names the table of its run in the variable `TEST_TIMES`. `times.tsv` is that of an earlier run.
  */
 const { appendFileSync, existsSync, readFileSync } = require('node:fs');
 const { relative } = require('node:path');
@@ -12,7 +12,8 @@ const { processorSeconds, secondsOfChildren } = require('./process-times.js');
 const THIS_RUN = process.env.TEST_TIMES;
 
 /**
- * Returns the function that adds the file's line to the table of this run.
+ * Adds the file to the table of this run, and returns the function that adds its result. If the process dies, the
+ * result remains `begun`.
  * @param {string} file
  * @returns {(result: 'passed' | 'failed' | 'ran') => void}
  */
@@ -21,6 +22,7 @@ function startTiming(file) {
   // The parent has adopted the orphans of this process. See runner.js.
   const read = () => [processorSeconds() + secondsOfChildren(process.ppid), process.uptime()];
   const start = read();
+  appendFileSync(THIS_RUN, `0\t0\tbegun\t${relative(ROOT, file)}\n`);
   return (result) => {
     const times = read().map((now, i) => (now - (start[i] ?? 0)).toFixed(1));
     appendFileSync(THIS_RUN, `${[...times, result, relative(ROOT, file)].join('\t')}\n`);
