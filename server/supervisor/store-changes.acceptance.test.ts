@@ -8,7 +8,7 @@ import { Server } from '@grpc/grpc-js';
 
 import { afterTest } from '#harness/testing/fixtures';
 import { Unavailable } from '#kit/unavailable';
-import { StoreState } from '#kit/wire/meta';
+import { type Store, StoreState } from '#kit/wire/meta';
 import { addSchedulerService } from '#server/grpc/scheduler-service';
 import { runServer } from '#server/grpc/serve/run-server';
 
@@ -22,12 +22,12 @@ const STATUS = {
   regions: [{ startKey: '', endKey: '', leader: 1, stores: [1, 2, 3] }],
 };
 
-const answer = async () => ({});
+const answer = async (_request: { store: Store }) => ({});
 const fail = () => Promise.reject(new Unavailable('not the scheduler'));
 
-async function changesWith(calls, schedulerMs?) {
+async function changesWith(calls: object, schedulerMs?: number) {
   const grpc = new Server();
-  addSchedulerService(grpc, calls);
+  addSchedulerService(grpc, calls as never);
   const scheduler = await runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
   const addresses = new Map([[1, scheduler.address]]);
   const cluster = {
@@ -36,18 +36,17 @@ async function changesWith(calls, schedulerMs?) {
     status: async () => STATUS,
     addStore: async () => 5,
   };
-  const changes = new StoreChanges(cluster, { joined() {}, left() {} }, schedulerMs);
+  const changes = new StoreChanges(cluster as never, { joined() {}, left() {} }, schedulerMs);
   afterTest(() => scheduler.stop());
   afterTest(() => changes.close());
   return changes;
 }
 
 test('a store is removed although the scheduler is silent for longer than a client would wait', async () => {
-  const recorded = [];
   const silence = sleep(9_000, {});
-  const putStore = async ({ store }) => (recorded.push([store.id, store.state]), {});
+  const putStore = jest.fn(answer);
   await (await changesWith({ getStore: () => silence, putStore })).remove(1);
-  expect(recorded).toEqual([[1, StoreState.Offline]]);
+  expect(putStore.mock.calls.map(([{ store }]) => [store.id, store.state])).toEqual([[1, StoreState.Offline]]);
 });
 
 test('if the scheduler is never reached, the error says that the store stays', async () => {
