@@ -3,8 +3,7 @@
  * legend says. Method: write the site, and grade a class from Moodle with each kind of failure. Check the files, and
  * click through the overview in a headless Chromium. The tests of `term` and `exam` apply `deadLinks` to their pages.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { runInNewContext } from 'node:vm';
@@ -15,6 +14,7 @@ import type { Page } from 'playwright-core';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { PROJECT_ROOT } from '#grader/root';
 import { describeInBrowser, openPrivateTab } from '#harness/report/testing/chromium';
+import { folderForFile } from '#harness/testing/fixtures';
 import { deadLinks, linksIn } from '#teach/testing/dead-links';
 import { PARTS } from '#kit/parts';
 import { writeFiles } from '#server/system/files';
@@ -23,8 +23,7 @@ import { writeOurSite } from '#tools/site/testing/our-site';
 
 import { runTypekv } from './cli/testing/run-typekv';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-links-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderForFile();
 
 interface SearchData {
   readonly index: { readonly storedFields: Readonly<Record<string, { readonly address: string }>> };

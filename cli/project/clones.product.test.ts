@@ -1,16 +1,15 @@
 /** Goal: the settings of a student's machine do not change what is committed. Method: ask the real git and npm. */
 import { execFileSync } from 'node:child_process';
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, cpSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { packFolder } from '#cli/pack/pack-edition';
 import { runInstall } from '#cli/package-manager';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { projectFiles } from './project-files';
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-clones-'));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = folderForFile();
 
 function write(path: string, text: string, mode = 0o644): void {
   mkdirSync(dirname(join(home, path)), { recursive: true });

@@ -1,5 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { Command } from 'commander';
@@ -7,6 +6,7 @@ import { Command } from 'commander';
 import { define, warningAboutPath } from '#cli/commands/init';
 import { installPackages } from '#cli/package-manager';
 import { UsageError } from '#grader/usage-error';
+import { folderForFile } from '#harness/testing/fixtures';
 
 // Packing TypeKV takes long, and does not affect which work is copied.
 jest.mock('#cli/project/own-package', () => ({ addOwnPackage: () => Promise.resolve('file:typekv.tgz') }));
@@ -15,8 +15,7 @@ jest.mock('#cli/print');
 // The sandbox cannot load the formatter, which is an ES module. The layout of the stubs does not matter here.
 jest.mock('oxfmt', () => ({ format: (_: string, code: string) => Promise.resolve({ code, errors: [] }) }));
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-init-'));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = folderForFile();
 
 async function init(project: string, flags: object): Promise<unknown> {
   return define(new Command())(project as never, flags as never);

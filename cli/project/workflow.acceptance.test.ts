@@ -3,15 +3,14 @@
  * Method: run the workflow's grading step as GitHub's runner does, with a fake `npx` that only prints.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { folderForFile } from '#harness/testing/fixtures';
 
 const workflow = readFileSync(join(__dirname, 'template', 'grade.yml'), 'utf8');
 const [, indented = ''] = /- name: Grade\n +run: \|\n(.*?)\n {6}- name/s.exec(workflow) ?? [];
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-workflow-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = folderForFile();
 
 function step(output: string, code: number): { status: number | null; summary: string } {
   writeFileSync(join(folder, 'npx'), `#!/bin/sh\necho '${output}'\nexit ${code}\n`, { mode: 0o755 });

@@ -1,14 +1,13 @@
 /** Goal: a `.mutants` file gives back the change that it was written from, and its errors say where and what. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { folderForFile } from '#harness/testing/fixtures';
 import { applyEdits, makeEdits } from './edits';
 import type { Files } from './files';
 import { type Mutant, formatMutants, readMutantsFolder } from './mutants-file';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-mutants-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = folderForFile();
 
 const file = join(folder, 'a.mutants');
 const source = (text: string): Files => new Map([['a.ts', text]]);

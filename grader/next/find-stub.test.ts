@@ -1,11 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { folderForFile } from '#harness/testing/fixtures';
 import { findStub } from './find-stub';
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-stub-'));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = folderForFile();
 
 test('a stub is found in a file of Windows, beside a file of macOS and a part that was not handed in', () => {
   const folder = join(home, 'lab1');

@@ -3,8 +3,6 @@
  * Method: explain the failure of a mutant in this process, and print it. Most mutants also break a clause, whose line
  * replaces that of the story. So the clause is left out, unless the test is about it.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import pc from 'picocolors';
@@ -29,6 +27,7 @@ import { MESSAGES_MAX, STEPS_MAX, statesAfterSteps } from '#harness/report/story
 import { restored, rewordedRun } from '#harness/report/testing/reword';
 import { sampleAnomaly } from '#harness/report/testing/sample-anomaly';
 import { comparisonLines } from '#harness/report/text/comparison-table';
+import { folderForFile } from '#harness/testing/fixtures';
 import { printRawRequest, rawRequestFacts } from '#harness/trace/print-request';
 import type { CheckSubject } from '#harness/verdict/subject';
 import { bytesOf } from '#kit/bytes';
@@ -37,8 +36,7 @@ import { withExcerpt } from './excerpt';
 import { SCREEN_LINES, printFailure } from './print-failure';
 import { reportData } from './report-data';
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-stories-'));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
+const home = folderForFile();
 
 const mutants = findMutants();
 

@@ -1,13 +1,12 @@
-import fs, { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import fs, { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { folderForTest } from '#harness/testing/fixtures';
 import { readClusterFile, writeClusterFile } from './cluster-file';
 
 let directory: string;
 
-beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'typekv-cluster-file-'))));
-afterEach(() => rmSync(directory, { recursive: true }));
+beforeEach(() => (directory = folderForTest()));
 
 test('what was written is read, also where the directory was not there', () => {
   const addresses = new Map([

@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { folderForTest } from '#harness/testing/fixtures';
 import { isLocked } from './level-error';
 import { takeLock } from './process-lock';
 
 let folder: string;
-beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'typekv-lock-'))));
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+beforeEach(() => (folder = folderForTest()));
 
 test('a lock is refused while it is held, and is free after its release', async () => {
   const first = await takeLock(folder);

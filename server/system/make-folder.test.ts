@@ -1,13 +1,12 @@
-import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { folderForTest } from '#harness/testing/fixtures';
 import { makeFolder } from './make-folder';
 
 let home: string;
 
-beforeEach(() => (home = mkdtempSync(join(tmpdir(), 'typekv-make-folder-'))));
-afterEach(() => rmSync(home, { recursive: true }));
+beforeEach(() => (home = folderForTest()));
 
 test('a folder is created with its parents; if it exists, nothing happens', () => {
   for (let i = 0; i < 2; i++) makeFolder(join(home, 'a', 'b'));

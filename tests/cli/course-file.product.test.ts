@@ -2,19 +2,18 @@
  * Goal: the example of docs/course-file.md does what the page says. Method: run its file and its command on a download
  * from Gradescope. All students hand in the same files, which are graded once, with one seed.
  */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { stringify } from 'yaml';
 
 import { PROJECT_ROOT } from '#grader/root';
+import { folderForFile } from '#harness/testing/fixtures';
 import type { ClassResults } from '#teach/class/results';
 
 import { runTypekv } from './testing/run-typekv';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-test-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = folderForFile();
 
 function handIn(times: Readonly<Record<string, string | undefined>>): void {
   const metadata = Object.entries(times).map(([name, time], i) => {

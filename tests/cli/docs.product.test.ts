@@ -1,14 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { runTypekv } from './testing/run-typekv';
 
-const output = mkdtempSync(join(tmpdir(), 'typekv-site-'));
-
-afterAll(() => rmSync(output, { recursive: true, force: true }));
+const output = folderForFile();
 
 /**
  * In a separate process, because jest's context cannot load shiki. `docs --check` is tested in

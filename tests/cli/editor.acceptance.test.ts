@@ -3,8 +3,7 @@
  * apply their patterns and settings to the real output and the real stubs.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { runInNewContext } from 'node:vm';
@@ -20,6 +19,7 @@ import { EDITION } from '#grader/catalogue/course';
 import { PROJECT_ROOT } from '#grader/root';
 import { findSolution } from '#grader/run/plan/solution';
 import { type BrokenSolution, inDelete } from '#grader/run/testing/broken-solution';
+import { folderForTest } from '#harness/testing/fixtures';
 import { isForSolutions } from '#harness/workers/loader/import-rules';
 import { bytesOf } from '#kit/bytes';
 
@@ -131,20 +131,16 @@ describe("the debugger's generator of properties", () => {
   });`;
 
   test('shows bytes as text, and changes no object', () => {
-    const project = new UserFolder(mkdtempSync(join(tmpdir(), 'typekv-test-')));
-    try {
-      project.write('package.json', '{ "jest": { "transform": {} } }');
-      project.write('bytes.test.js', TEST);
-      // pnpm, too, installs the package as a link.
-      mkdirSync(join(project.path, 'node_modules'));
-      symlinkSync(PROJECT_ROOT, join(project.path, 'node_modules', 'typekv'), 'junction');
-      const options = launch.runtimeArgs.map((word) => word.replace(/^\$\{workspaceFolder\}/, project.path));
-      const words = [...options, join(PROJECT_ROOT, 'node_modules/jest/bin/jest.js'), '--runInBand'];
-      const { stderr } = spawnSync(process.execPath, words, { cwd: project.path, encoding: 'utf8' });
-      expect(stripVTControlCharacters(stderr)).toMatch(/^Tests: +1 passed/m);
-    } finally {
-      rmSync(project.path, { recursive: true });
-    }
+    const project = new UserFolder(folderForTest());
+    project.write('package.json', '{ "jest": { "transform": {} } }');
+    project.write('bytes.test.js', TEST);
+    // pnpm, too, installs the package as a link.
+    mkdirSync(join(project.path, 'node_modules'));
+    symlinkSync(PROJECT_ROOT, join(project.path, 'node_modules', 'typekv'), 'junction');
+    const options = launch.runtimeArgs.map((word) => word.replace(/^\$\{workspaceFolder\}/, project.path));
+    const words = [...options, join(PROJECT_ROOT, 'node_modules/jest/bin/jest.js'), '--runInBand'];
+    const { stderr } = spawnSync(process.execPath, words, { cwd: project.path, encoding: 'utf8' });
+    expect(stripVTControlCharacters(stderr)).toMatch(/^Tests: +1 passed/m);
   });
 
   test.each([{}, { process: {} }])('shows the object itself if its script is not loaded, with %j', (globals) => {
@@ -209,15 +205,11 @@ test.each([
 test('the search finds the lessons, and no other file of node_modules', () => {
   const lessons = ['cheatsheets/lab2b.md', 'lab2b.md'].map((name) => `node_modules/typekv/docs/${name}`);
   const others = ['typekv/labs/lab1/raw-api.ts', 'typekv/docs/examples/a.test.ts', 'typekv/README.md', 'jest/a.md'];
-  const project = new UserFolder(mkdtempSync(join(tmpdir(), 'typekv-test-')));
-  try {
-    for (const path of [...lessons, ...others.map((each) => `node_modules/${each}`)]) project.write(path, '');
-    project.write('.gitignore', ['.gitignore', '.ignore'].map((name) => readProjectFile(COPIED[name]!)).join(''));
-    const git = (...words: string[]): string => execFileSync('git', words, { cwd: project.path, encoding: 'utf8' });
-    git('init', '--quiet');
-    expect(git('ls-files', '--others', '--exclude-standard').trim().split('\n')).toEqual(['.gitignore', ...lessons]);
-    expect(files['.vscode/settings.json']).toMatchObject({ 'search.exclude': { '**/node_modules': false } });
-  } finally {
-    rmSync(project.path, { recursive: true });
-  }
+  const project = new UserFolder(folderForTest());
+  for (const path of [...lessons, ...others.map((each) => `node_modules/${each}`)]) project.write(path, '');
+  project.write('.gitignore', ['.gitignore', '.ignore'].map((name) => readProjectFile(COPIED[name]!)).join(''));
+  const git = (...words: string[]): string => execFileSync('git', words, { cwd: project.path, encoding: 'utf8' });
+  git('init', '--quiet');
+  expect(git('ls-files', '--others', '--exclude-standard').trim().split('\n')).toEqual(['.gitignore', ...lessons]);
+  expect(files['.vscode/settings.json']).toMatchObject({ 'search.exclude': { '**/node_modules': false } });
 });

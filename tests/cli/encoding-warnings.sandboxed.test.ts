@@ -2,11 +2,11 @@
  * Goal: a command that only reads a solution accepts a file in an old encoding, and names it once.
  * Method: put such a file into a part, and call the function with which the command finds its code.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { debuggedRun } from '#cli/debug/debugged-run';
+import { folderForFile } from '#harness/testing/fixtures';
 import { findEngine } from '#operations/engine/engine-code';
 import { withTestFile } from '#cli/grade/test-file';
 import { EDITION } from '#grader/catalogue/course';
@@ -19,8 +19,7 @@ import { storeProgram } from '#operations/store-program';
 
 jest.mock('#cli/print');
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-encodings-'));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = folderForFile();
 
 /** @returns a solution whose only file is `old.ts` in this part */
 function solutionWithOldFile(part: string): string {

@@ -1,18 +1,17 @@
 /** Goal: a grade prints and writes the right results, even if it is interrupted. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
 import { CATALOGUE } from '#grader/catalogue/catalogue';
 import { breakReference, inDelete } from '#grader/run/testing/broken-solution';
+import { folderForFile } from '#harness/testing/fixtures';
 
 import { callTypekv } from './testing/call-typekv';
 import { type Ended, ended, repeatCommand, runTypekv, startTypekv } from './testing/run-typekv';
 import { elementsOf } from './testing/xml';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-results-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderForFile();
 const path = (name: string): string => join(folder, name);
 const readJson = (name: string): unknown => JSON.parse(readFileSync(path(name), 'utf8'));
 

@@ -1,20 +1,11 @@
 /** Goal: `next` shows the most basic test that fails, and a grade shows how it differs from the best grade so far. */
-import {
-  copyFileSync,
-  cpSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, cpSync, readFileSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
 import { PROJECT_ROOT } from '#grader/root';
 import { breakReference } from '#grader/run/testing/broken-solution';
+import { folderForTest } from '#harness/testing/fixtures';
 
 import { callTypekv } from './testing/call-typekv';
 import type { Ended } from './testing/run-typekv';
@@ -100,43 +91,35 @@ test('next stays at the first task that fails, also if a later task has a more b
 });
 
 test('after each of the first two files of lab2b, next shows a passing test, and then the next function', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-first-file-'));
-  try {
-    cpSync(join(PROJECT_ROOT, 'reference'), folder, { recursive: true });
-    cpSync(join(PROJECT_ROOT, 'labs', 'lab2b'), join(folder, 'lab2b'), { recursive: true });
-    const next = async (): Promise<string> => (await typekv('next', 'lab2b', '--solution', folder)).stdout;
-    expect(await next()).toMatch(/^Write persistReady in [^]*\(lab2b\/persist-ready, 0 points\)/);
-    const file = join('lab2b', 'peer-storage.ts');
-    copyFileSync(join(PROJECT_ROOT, 'reference', file), join(folder, file));
-    expect(await next()).toMatch(
-      /^Done: lab2b, Task 1: persisting the log \(1 test passes\)\nTested later: [^]*?\n\nWrite applyCommitted in /,
-    );
-    copyFileSync(join(PROJECT_ROOT, 'reference', 'lab2b', 'apply.ts'), join(folder, 'lab2b', 'apply.ts'));
-    expect(await next()).toMatch(
-      /^Done: lab2b, Task 2: .* \(1 test passes\)\nTested later: [^]*?\n\nWrite handleReadies in /,
-    );
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const folder = folderForTest();
+  cpSync(join(PROJECT_ROOT, 'reference'), folder, { recursive: true });
+  cpSync(join(PROJECT_ROOT, 'labs', 'lab2b'), join(folder, 'lab2b'), { recursive: true });
+  const next = async (): Promise<string> => (await typekv('next', 'lab2b', '--solution', folder)).stdout;
+  expect(await next()).toMatch(/^Write persistReady in [^]*\(lab2b\/persist-ready, 0 points\)/);
+  const file = join('lab2b', 'peer-storage.ts');
+  copyFileSync(join(PROJECT_ROOT, 'reference', file), join(folder, file));
+  expect(await next()).toMatch(
+    /^Done: lab2b, Task 1: persisting the log \(1 test passes\)\nTested later: [^]*?\n\nWrite applyCommitted in /,
+  );
+  copyFileSync(join(PROJECT_ROOT, 'reference', 'lab2b', 'apply.ts'), join(folder, 'lab2b', 'apply.ts'));
+  expect(await next()).toMatch(
+    /^Done: lab2b, Task 2: .* \(1 test passes\)\nTested later: [^]*?\n\nWrite handleReadies in /,
+  );
 });
 
 test('next does not ask for a function that only an early check calls, if the following task passes', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-own-function-'));
-  try {
-    cpSync(join(PROJECT_ROOT, 'reference'), folder, { recursive: true });
-    const [storage, caller] = [join(folder, 'lab2b', 'peer-storage.ts'), join(folder, 'lab2b', 'handle-readies.ts')];
-    renameSync(storage, join(folder, 'lab2b', 'my-storage.ts'));
-    copyFileSync(join(PROJECT_ROOT, 'labs', 'lab2b', 'peer-storage.ts'), storage);
-    // The search ends at this stub of the last task, and so skips the long tests.
-    copyFileSync(join(PROJECT_ROOT, 'labs', 'lab2b', 'propose.ts'), join(folder, 'lab2b', 'propose.ts'));
-    writeFileSync(caller, readFileSync(caller, 'utf8').replace('./peer-storage', './my-storage'));
-    const next = async (...words: string[]): Promise<string> =>
-      (await typekv('next', 'lab2b', '--solution', folder, ...words)).stdout;
-    expect(await next()).toMatch(/^Write proposeCommand in /m);
-    expect(await next('--test', 'persist-ready', '--test', 'log-on-disk')).toMatch(/^Write persistReady in /m);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const folder = folderForTest();
+  cpSync(join(PROJECT_ROOT, 'reference'), folder, { recursive: true });
+  const [storage, caller] = [join(folder, 'lab2b', 'peer-storage.ts'), join(folder, 'lab2b', 'handle-readies.ts')];
+  renameSync(storage, join(folder, 'lab2b', 'my-storage.ts'));
+  copyFileSync(join(PROJECT_ROOT, 'labs', 'lab2b', 'peer-storage.ts'), storage);
+  // The search ends at this stub of the last task, and so skips the long tests.
+  copyFileSync(join(PROJECT_ROOT, 'labs', 'lab2b', 'propose.ts'), join(folder, 'lab2b', 'propose.ts'));
+  writeFileSync(caller, readFileSync(caller, 'utf8').replace('./peer-storage', './my-storage'));
+  const next = async (...words: string[]): Promise<string> =>
+    (await typekv('next', 'lab2b', '--solution', folder, ...words)).stdout;
+  expect(await next()).toMatch(/^Write proposeCommand in /m);
+  expect(await next('--test', 'persist-ready', '--test', 'log-on-disk')).toMatch(/^Write persistReady in /m);
 });
 
 test('with assumed parts, next names a function of the part itself, and its commands assume them too', async () => {

@@ -5,8 +5,7 @@
  * seeds, because later ones add cases, and the others run with one. The last function completes the reference, which
  * other tests grade.
  */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { FailureSearch } from '#cli/next/failure-search';
@@ -21,6 +20,7 @@ import { PROJECT_ROOT } from '#grader/root';
 import { type PlannedTest, select } from '#grader/run/plan/plan';
 import type { TestResult } from '#grader/run/results';
 import { WarmPool } from '#grader/run/warm-pool';
+import { folderForTest } from '#harness/testing/fixtures';
 import { type Part, PARTS, pageFile } from '#kit/parts';
 import { listNames } from '#server/system/list-files';
 
@@ -102,21 +102,17 @@ test.each(NAMED_PARTS)('the tasks of %s end in order', async (_, part) => {
   });
   const positions = tests.map(({ test }) => taskOfTest(test.id, EDITION));
   const states = stubsAfterTasks(part);
-  const folder = mkdtempSync(join(tmpdir(), 'typekv-tasks-'));
-  try {
-    cpSync(join(PROJECT_ROOT, 'reference'), folder, { recursive: true });
-    for (const [at, unwritten] of states.entries()) {
-      if (unwritten.length === 0 || !positions.includes(at)) continue;
-      writeSolution(folder, part, unwritten);
-      const next = await searchFailure(folder, part, tests);
-      // A later task that has no function to write may pass at once.
-      const writing = states.findIndex(({ length }) => length < unwritten.length);
-      const expected = writing < 0 ? undefined : Math.min(...positions.filter((position) => position >= writing));
-      const found = { after: at, task: next && taskOfTest(next.id, EDITION), failure: next?.failure!.message };
-      expect(found).toEqual({ ...found, task: expected });
-    }
-  } finally {
-    rmSync(folder, { recursive: true });
+  const folder = folderForTest();
+  cpSync(join(PROJECT_ROOT, 'reference'), folder, { recursive: true });
+  for (const [at, unwritten] of states.entries()) {
+    if (unwritten.length === 0 || !positions.includes(at)) continue;
+    writeSolution(folder, part, unwritten);
+    const next = await searchFailure(folder, part, tests);
+    // A later task that has no function to write may pass at once.
+    const writing = states.findIndex(({ length }) => length < unwritten.length);
+    const expected = writing < 0 ? undefined : Math.min(...positions.filter((position) => position >= writing));
+    const found = { after: at, task: next && taskOfTest(next.id, EDITION), failure: next?.failure!.message };
+    expect(found).toEqual({ ...found, task: expected });
   }
 });
 

@@ -4,20 +4,19 @@
  * Method: each check of a sample test has a comment with the test's name, and the named line must have that comment.
  */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import { injectMutant } from '#grader/mutants/inject-mutant';
 import { findMutants } from '#grader/mutants/mutants';
 import { PROJECT_ROOT } from '#grader/root';
 import type { GradeResults, TestFailure } from '#grader/run/results';
+import { folderForFile } from '#harness/testing/fixtures';
 import { testSource, writeCourse as writeFiles } from '#teach/own-tests/testing/sample-course';
 
 import { ended } from './testing/run-typekv';
 
-const project = mkdtempSync(join(tmpdir(), 'typekv-test-'));
-afterAll(() => rmSync(project, { recursive: true }));
+const project = folderForFile();
 
 const read = (path: string): string => readFileSync(resolve(project, path), 'utf8');
 

@@ -1,6 +1,5 @@
 /** Goal: the production suite passes with the reference, and works with a solution that has only labs 1 to 4. */
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { EXIT } from '#cli/exit-codes';
@@ -13,10 +12,10 @@ import { makePool } from '#grader/run/make-pool';
 import { select } from '#grader/run/plan/plan';
 import { findSolution, foldersFor } from '#grader/run/plan/solution';
 import { runTests } from '#grader/run/run-tests';
+import { folderForFile } from '#harness/testing/fixtures';
 import { PARTS } from '#kit/parts';
 
-const home = mkdtempSync(join(tmpdir(), 'typekv-production-'));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
+const home = folderForFile();
 
 describe('the reference', () => {
   const { parts, tests } = select({ parts: ['production'] }, EDITION, EDITION.suites);

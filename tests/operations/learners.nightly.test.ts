@@ -2,19 +2,16 @@
  * Goal: a real cluster replaces a store in the way that the option `--raft` selects.
  * Method: remove a store from a cluster of real processes, and watch the roles of the region's members.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { folderForFile } from '#harness/testing/fixtures';
 import { storeProgram } from '#operations/store-program';
 import { freePorts } from '#server/supervisor/free-ports';
 import { LocalCluster } from '#server/supervisor/local-cluster';
 import { StoreChanges } from '#server/supervisor/store-changes';
 
-const directory = mkdtempSync(join(tmpdir(), 'typekv-learners-'));
-
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = folderForFile();
 
 test.each([
   ['production', true],

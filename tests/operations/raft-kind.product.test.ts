@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { folderForFile } from '#harness/testing/fixtures';
 import { storeProgram } from '#operations/store-program';
 import type { RaftKind } from '#cluster/profiles';
 
@@ -9,8 +9,7 @@ import { freePorts } from '#server/supervisor/free-ports';
 import { LocalCluster } from '#server/supervisor/local-cluster';
 import { StoreProcess } from '#server/supervisor/supervised-store';
 
-const directory = mkdtempSync(join(tmpdir(), 'typekv-local-cluster-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const directory = folderForFile();
 
 test('only --raft trust-clocks turns leases on, and only until the next start', async () => {
   const options = { directory, stores: 1, basePort: await freePorts(1), program: storeProgram('reference') };

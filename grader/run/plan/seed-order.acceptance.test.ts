@@ -2,8 +2,6 @@
  * Goal: the result of a test does not depend on the order in which its seeds run. Method: grade mutants that fail at
  * different seeds with various seeds first. Compare with one worker that runs the seeds in sequence until one fails.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { EDITION } from '#grader/catalogue/course';
@@ -12,12 +10,12 @@ import { findMutants } from '#grader/mutants/mutants';
 import { type GradePool, makePool } from '#grader/run/make-pool';
 import { runTests } from '#grader/run/run-tests';
 import type { PartFolders, SeedsResult } from '#grader/worker/task';
+import { folderForFile } from '#harness/testing/fixtures';
 import { combineHashes } from '#harness/trace/hash';
 
 import { type PlannedTest, select } from './plan';
 import { foldersFor } from './solution';
-const folder = mkdtempSync(join(tmpdir(), 'typekv-order-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = folderForFile();
 
 let pool: GradePool;
 beforeAll(() => void (pool = makePool(2)));

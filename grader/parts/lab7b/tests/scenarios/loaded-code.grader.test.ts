@@ -1,6 +1,5 @@
 /** Runs solutions of lab7b from files, through the grader's loader. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { PROJECT_ROOT } from '#grader/root';
@@ -9,12 +8,12 @@ import { DesignGroup } from '#harness/scenario/design/design-group';
 import { runScenario } from '#harness/scenario/run-scenario';
 import type { Scenario } from '#harness/scenario/scenario';
 import { shrink } from '#harness/shrinking/shrink';
+import { folderForFile } from '#harness/testing/fixtures';
 import { ModuleLoader } from '#harness/workers/loader/module-loader';
 
 import { underFaults } from './under-faults';
 
-const folder = mkdtempSync(join(tmpdir(), 'typekv-design-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = folderForFile();
 
 function codeOf(files: Readonly<Record<string, string>>): CodeSource {
   const part = mkdtempSync(join(folder, 'lab7b-'));
