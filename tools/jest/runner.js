@@ -91,7 +91,7 @@ class TestProcess {
 
 /** The worker gets no terminal, so tests behave as they do in CI, and never take the keys of --watch. */
 function startWorker() {
-  // tini adopts the processes that lose their parent, so that the table of times includes them.
+  // tini adopts the processes that lose their parent, so that the watchdog and the table of times include them.
   const program = THIS_RUN === undefined ? {} : { execPath: 'tini', execArgv: ['-s', '-g', '--', process.execPath] };
   const child = fork(join(__dirname, 'worker.js'), { ...program, stdio: ['ignore', 'pipe', 'pipe', 'ipc'] });
   for (const name of /** @type {const} */ (['stdout', 'stderr'])) {

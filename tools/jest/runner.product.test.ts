@@ -122,10 +122,10 @@ test('the time in which the process of a test waits for a core does not count', 
   expect(await runAcceptance(file)).toMatchObject({ hasPassed: true });
 });
 
-test('a loop in a process of the test is reported', async () => {
-  const { output } = await runAcceptance(
-    `test('a', () => { require('node:child_process').execSync('yes >/dev/null'); });`,
-  );
+// The second program loses its parent, and keeps the pipe open for which the test waits.
+test.each(['yes >/dev/null', 'timeout 60 yes >/dev/null &'])('a loop in the program %s is reported', async (script) => {
+  const file = `test('a', () => { require('node:child_process').execSync('${script}'); });`;
+  const { output } = await runJestWith(ACCEPTANCE, { 'a.acceptance.test.ts': file }, '/dev/null');
   expect(output).toContain('A test hangs: a.acceptance.test.ts › a\nIt computed for most of its 3 s.');
 });
 

@@ -28,7 +28,7 @@ const timer = setInterval(sample, SAMPLE_MS);
 /** The time of a step counts from the first sample that finds it. */
 function sample() {
   const before = threads;
-  threads = threadsBelow(process.pid);
+  threads = threadsBelow(Atomics.load(step.root, 0));
   const [number, timeoutMs] = [Atomics.load(step.number, 0), step.timeoutMs[0] ?? 0];
   if (number !== watched.number || timeoutMs === 0) {
     watched = { number, computingMs: 0, sleepingMs: 0 };
@@ -57,7 +57,7 @@ function end(reason) {
       writeSync(2, ['', `A test hangs: ${name}`, `${reason} Its processes are killed.`, ...frames, ''].join('\n'));
     } finally {
       for (const { pid } of threads.values())
-        if (pid !== process.pid) unlessGone(() => process.kill(pid, 'SIGKILL'), true);
+        if (pid !== process.pid && pid !== process.ppid) unlessGone(() => process.kill(pid, 'SIGKILL'), true);
       process.kill(process.pid, 'SIGKILL');
     }
   });

@@ -12,6 +12,8 @@ let thread;
 
 /** The thread polls this memory. A message would wake it several times per test. */
 const step = {
+  /** The process whose descendants are watched. */
+  root: new Int32Array(new SharedArrayBuffer(4)).fill(process.pid),
   /** Counts the steps. */
   number: new Int32Array(new SharedArrayBuffer(4)),
   /** 0 means that nothing is watched. */
@@ -38,6 +40,9 @@ exports.watchStep = function watchStep(name, timeoutMs) {
   step.timeoutMs[0] = inspector.url() === undefined ? timeoutMs : 0;
   Atomics.add(step.number, 0, 1);
 };
+
+/** Call it if the parent adopts the processes that lose theirs. A test may wait for these, too. */
+exports.watchOrphans = () => step.root.fill(process.ppid);
 
 exports.stopWatching = function stopWatching() {
   step.timeoutMs[0] = 0;

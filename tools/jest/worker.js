@@ -12,8 +12,8 @@ const { inspect } = require('node:util');
 require('#harness/typescript/register');
 const { useCondition } = require('#harness/typescript/find-own-file');
 const { load } = require('./import-hook.js');
-const { startTiming } = require('./times.js');
-const { project, stopWatching, watchStep } = require('./watchdog.js');
+const { THIS_RUN, startTiming } = require('./times.js');
+const { project, stopWatching, watchOrphans, watchStep } = require('./watchdog.js');
 
 /** @import { Config, OnTestFailure, OnTestSuccess } from 'jest-runner' */
 
@@ -33,6 +33,7 @@ process.env.TYPEKV_STRICT = '1';
 // A jest that a test starts is no part of this run.
 delete process.env.TEST_TIMES;
 
+if (THIS_RUN !== undefined) watchOrphans();
 useCondition('reference');
 registerHooks({ load });
 
