@@ -4,13 +4,10 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { Server } from '@grpc/grpc-js';
-
 import { afterTest } from '#harness/testing/fixtures';
 import { Unavailable } from '#kit/unavailable';
 import { type Store, StoreState } from '#kit/wire/meta';
-import { addSchedulerService } from '#server/grpc/scheduler-service';
-import { runServer } from '#server/grpc/serve/run-server';
+import { serveScheduler } from '#server/grpc/testing/fake-scheduler';
 
 import { StoreChanges } from './store-changes';
 
@@ -26,9 +23,7 @@ const answer = async (_request: { store: Store }) => ({});
 const fail = () => Promise.reject(new Unavailable('not the scheduler'));
 
 async function changesWith(calls: object, schedulerMs?: number) {
-  const grpc = new Server();
-  addSchedulerService(grpc, calls as never);
-  const scheduler = await runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
+  const scheduler = await serveScheduler(calls);
   const addresses = new Map([[1, scheduler.address]]);
   const cluster = {
     addresses,
@@ -62,6 +57,6 @@ test('if the answer to the change is lost, the error does not claim that nothing
 test('if a replacement fails halfway, the error names the store that was added', async () => {
   const changes = await changesWith({ getStore: fail }, 100);
   await expect(changes.replace(1)).rejects.toThrow(
-    /^store 5 was added, but store 1 was not removed: .*\n.*remove-store 1$/,
+    /^store 5 was added, but store 1 was not removed: .*\nIf store 1 is not leaving, .* remove-store 1$/,
   );
 });

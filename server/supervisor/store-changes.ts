@@ -86,7 +86,8 @@ export class StoreChanges {
       const added = await this.addNow();
       await this.retire(storeId).catch((error: Error) => {
         throw new ClusterError(
-          `store ${added} was added, but ${error.message}\nTo finish, run: npx typekv cluster remove-store ${storeId}`,
+          `store ${added} was added, but ${error.message}\n` +
+            `If store ${storeId} is not leaving, run: npx typekv cluster remove-store ${storeId}`,
         );
       });
       return added;

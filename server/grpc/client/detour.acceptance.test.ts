@@ -4,21 +4,18 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, type Socket, createServer } from 'node:net';
-import { Server } from '@grpc/grpc-js';
 import { StoreDirectory } from '#cluster/members/store-directory';
 import type { SchedulerCalls } from '#cluster/services/scheduler-methods';
 import { afterTest } from '#harness/testing/fixtures';
 import { Unavailable } from '#kit/unavailable';
 import { GetMembersResponse, TsoRequest, TsoResponse } from '#kit/wire/scheduler';
-import { addSchedulerService } from '#server/grpc/scheduler-service';
-import { type RunningServer, runServer } from '#server/grpc/serve/run-server';
+import type { RunningServer } from '#server/grpc/serve/run-server';
+import { serveScheduler } from '#server/grpc/testing/fake-scheduler';
 import { SchedulerConnection } from './scheduler-connection';
 
 function serve(calls: SchedulerCalls): Promise<RunningServer> {
-  const grpc = new Server();
   const getMembers = async () => GetMembersResponse.create({ leader: { name: 'store-1' } });
-  addSchedulerService(grpc, { ...calls, getMembers });
-  return runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
+  return serveScheduler({ ...calls, getMembers });
 }
 
 function connect(...addresses: string[]): SchedulerConnection {

@@ -10,14 +10,11 @@ import { Unavailable } from '#kit/unavailable';
 import { StoreState } from '#kit/wire/meta';
 import { AllocIDResponse } from '#kit/wire/scheduler';
 import { type RunningServer, runServer } from '#server/grpc/serve/run-server';
+import { serveScheduler } from '#server/grpc/testing/fake-scheduler';
 import { SchedulerConnection } from './scheduler-connection';
-import { addSchedulerService } from '#server/grpc/scheduler-service';
 
 function serve(allocID: () => Promise<number>): Promise<RunningServer> {
-  const grpc = new Server();
-  const calls = { allocID: async () => AllocIDResponse.create({ id: await allocID() }) };
-  addSchedulerService(grpc, calls as Partial<SchedulerCalls> as SchedulerCalls);
-  return runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
+  return serveScheduler({ allocID: async () => AllocIDResponse.create({ id: await allocID() }) });
 }
 
 test('a store that joined later is asked when all the others are gone; a tombstone is not asked', async () => {
@@ -50,8 +47,7 @@ test('a store that joined later is asked when all the others are gone; a tombsto
 });
 
 test("a store without the scheduler's service is passed over", async () => {
-  const grpc = new Server();
-  const old = await runServer(grpc, '127.0.0.1:0', { graceMs: 100 });
+  const old = await runServer(new Server(), '127.0.0.1:0', { graceMs: 100 });
   const scheduler = await serve(async () => 7);
   const connection = new SchedulerConnection(new Map([old, scheduler].map(({ address }, i) => [i + 1, address])));
   afterTest(() => Promise.all([old.stop(), scheduler.stop()]));
