@@ -138,14 +138,15 @@ export class FailingGradesBench {
     // An abort is reported as an error, before the process closes.
     child.on('error', () => undefined);
     // A grade does not wait for the workers that it kills, so the system does not add their times to its own.
-    const seconds = new Map<number, number>();
-    const sampling = setInterval(() => sampleTree(child.pid!, seconds), SAMPLE_MS);
+    const noted = new Map<number, number>();
+    let seconds = 0;
+    const sampling = setInterval(() => (seconds = sampleTree(child.pid!, noted)), SAMPLE_MS);
     const code = await (this.running = new Promise((resolve) => child.on('close', resolve)));
     clearInterval(sampling);
     signal.throwIfAborted();
     const expected = mutant.edits.length === 0 ? EXIT.pass : EXIT.pointsLost;
     assert(code === expected, `the grade of ${mutant.id} ended with ${String(code)} instead of ${expected}`);
-    return seconds.values().reduce((sum, each) => sum + each, 0);
+    return seconds;
   }
 }
 
