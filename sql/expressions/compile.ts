@@ -53,15 +53,16 @@ function compileNode(node: ExpressionNode, context: CompileContext): Expression 
       context.noteVolatile?.();
       if (node.assigned !== undefined) return assignment(node.name, of(node.assigned), context);
       return counted(node.isAssigned ? assignedVariable(node.name, context) : variable(node, context), heldValues);
+    // These operators form the longest chains, so their first operand saves the stack frame of `of`.
     case 'binary':
-      return applyOperation(node, asCompared(node, [of(node.left), of(node.right)], session), session);
+      return applyOperation(node, asCompared(node, [compile(node.left, context), of(node.right)], session), session);
     case 'logical':
-      return applyOperation(node, [of(node.left), of(node.right)], session);
+      return applyOperation(node, [compile(node.left, context), of(node.right)], session);
     case 'unary':
     case 'is':
     case 'collate':
     case 'cast':
-      return applyOperation(node, [of(node.operand)], session);
+      return applyOperation(node, [compile(node.operand, context)], session);
     case 'between':
       return applyOperation(node, [node.operand, node.low, node.high].map(ofText), session);
     case 'in': {

@@ -18,14 +18,29 @@ function budgetWithoutSession(): PlanningBudget<Expression> {
   return (sharedBudget ??= new PlanningBudget());
 }
 
-/** @throws PlanningPaused, or SqlError if the budget is used up */
+/**
+ * Each level of an expression passes through this function, so it calls `compile` directly. With a closure or a helper
+ * in between, the stack would not hold the deepest expression that is allowed.
+ *
+ * @throws PlanningPaused, or SqlError if the budget is used up
+ */
 export function compileWithinBudget(compile: Compile, node: ExpressionNode, context: CompileContext): Expression {
   const budget = context.session.planning ?? budgetWithoutSession();
-  return budget.run(() => {
-    budget.countExpressions(1);
-    if (node.kind === 'literal' || node.kind === 'parameter') return compile(node, context);
-    return recalled(budget, node, context) ?? compileAndRemember(budget, compile, node, context);
-  }, undefined);
+  if (!budget.isCompiling) return budget.run(() => compileWithinBudget(compile, node, context));
+  budget.countExpressions(1);
+  if (node.kind === 'literal' || node.kind === 'parameter') return compile(node, context);
+  const known = recalled(budget, node, context);
+  if (known !== undefined) return known;
+
+  const start = budget.mark();
+  if (dependsOnPlace(node)) budget.noteDependent();
+  const expression = compile(node, context);
+  if (expression.isConstant && budget.wantsConstant(start)) {
+    budget.remember(node, expression, start);
+    if (isLarge(expression)) budget.noteLarge(node);
+  }
+  budget.endExpression();
+  return expression;
 }
 
 function recalled(
@@ -40,23 +55,6 @@ function recalled(
   for (const warning of folded.warnings) session.warn?.(warning);
   if (isLarge(folded.result)) budget.noteLarge(node);
   return counted(folded.result, session.heldValues);
-}
-
-function compileAndRemember(
-  budget: PlanningBudget<Expression>,
-  compile: Compile,
-  node: ExpressionNode,
-  context: CompileContext,
-): Expression {
-  const start = budget.mark();
-  if (dependsOnPlace(node)) budget.noteDependent();
-  const expression = compile(node, context);
-  if (expression.isConstant && budget.wantsConstant(start)) {
-    budget.remember(node, expression, start);
-    if (isLarge(expression)) budget.noteLarge(node);
-  }
-  budget.endExpression();
-  return expression;
 }
 
 function dependsOnPlace({ kind }: ExpressionNode): boolean {

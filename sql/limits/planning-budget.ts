@@ -48,7 +48,8 @@ export class PlanningBudget<Result> implements WorkMeter {
   private readonly large: object[] = [];
   private readonly warnings: Warning[] = [];
   private dependents = 0;
-  private isCompiling = false;
+  /** Whether `run` is on the stack. */
+  isCompiling = false;
 
   /** The steps of this attempt, including those of remembered constants. So it measures how far the attempt has got. */
   private totalSteps = 0;
@@ -86,12 +87,11 @@ export class PlanningBudget<Result> implements WorkMeter {
     this.memory?.clear();
   }
 
-  /** Calls `compile` with this budget as its meter. */
-  run<Node>(compile: (node: Node) => Result, node: Node): Result {
-    if (this.isCompiling) return compile(node);
+  /** Calls `compile` for an outermost expression, with this budget as its meter. */
+  run(compile: () => Result): Result {
     this.isCompiling = true;
     try {
-      return metered(this, compile, node);
+      return metered(this, compile, undefined);
     } finally {
       this.isCompiling = false;
       if (this.warnings.length + this.large.length > 0) this.warnings.length = this.large.length = 0;

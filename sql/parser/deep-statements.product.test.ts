@@ -1,4 +1,6 @@
 /** Goal: no statement turns a stack overflow into an internal error. Method: repeat each construct that can nest. */
+import { execFileSync } from 'node:child_process';
+
 import { type TestSession, testSession } from '#sql/testing/memory-sql';
 
 const MANY = 20_000;
@@ -46,8 +48,12 @@ test.each<[string, (view: string) => string]>([
   expect(await session.run('SELECT a FROM v1')).toBe('1');
 });
 
-test('the deepest query that is allowed also runs', async () => {
-  const session = await withTable();
-  const sum = `SELECT a${' * 1'.repeat(900)} FROM t`;
-  expect(await session.run(nested(255, '', sum, ' UNION SELECT 1 ORDER BY 1 LIMIT 1'))).toBe('1');
+// An expression needs the most stack before the code that compiles it is optimized. Node's stack has 984 KB.
+test('the deepest queries that are allowed run in a new process, and leave a sixth of the stack', () => {
+  const queries = [' * 1', ' IS TRUE'].map((operator) => `SELECT a${operator.repeat(999)} FROM t`);
+  queries.push(nested(255, '', `SELECT a${' * 1'.repeat(900)} FROM t`, ' UNION SELECT 1 ORDER BY 1 LIMIT 1'));
+  const code = `require('#sql/testing/memory-sql').testSession('CREATE TABLE t (a INT)', 'INSERT INTO t VALUES (1)')
+    .then(async (session) => { for (const query of process.argv.slice(1)) console.log(await session.run(query)); });`;
+  const options = ['--stack-size=820', '-C', 'reference', '-r', require.resolve('#harness/typescript/register')];
+  expect(String(execFileSync(process.execPath, [...options, '-e', code, ...queries]))).toBe('1\n1\n1\n');
 });
